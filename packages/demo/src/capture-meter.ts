@@ -20,6 +20,7 @@ export class CaptureMeter {
       callback: (_, message) => {
         const headers = decodeHeaders(message.headers);
         this.timelines.add(headers.timeline);
+        // A large revision is split over several messages, and is captured only with its last part.
         if (headers.part === headers.parts) this.#noteCaptured(headers.last);
       },
     });
@@ -48,6 +49,7 @@ export class CaptureMeter {
     await promise.finally(() => timer.clear());
   }
 
+  /** Returns the median and the maximum of the sampled delays. */
   lag(): { medianMs: number; maxMs: number; samples: number } {
     const sorted = this.#lagsMs.toSorted((left, right) => left - right);
     return { medianMs: sorted[Math.floor(sorted.length / 2)] ?? 0, maxMs: sorted.at(-1) ?? 0, samples: sorted.length };

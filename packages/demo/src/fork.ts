@@ -49,7 +49,7 @@ export async function proveFork(scene: {
   captured: number;
 }): Promise<{ result: ForkResult; daemon: Daemon }> {
   const { stage, narrator, dataDir, captured } = scene;
-  const before = await timelineObjects(stage, 1);
+  const objectsBefore = await listBackupFiles(stage, 1);
   const head = await narrator.step(
     {
       en: 'Write to the restored etcd until its revision is past the newest backup',
@@ -76,8 +76,8 @@ export async function proveFork(scene: {
       `The history of the replacement cluster differs from the backups, which end at revision ${captured}. etcd-ops did not detect this, and did not start a second backup history (timeline).`,
     );
   }
-  const after = await timelineObjects(stage, 1);
-  if (before.join() !== after.join()) {
+  const objectsAfter = await listBackupFiles(stage, 1);
+  if (objectsBefore.join() !== objectsAfter.join()) {
     differences.push('The backup files of the lost cluster were changed after the cluster was replaced.');
   }
   if (differences.length === 0) {
@@ -99,6 +99,7 @@ export async function proveFork(scene: {
   return { result, daemon };
 }
 
+/** Writes to a temporary etcd on `dataDir` until its revision is past `captured`, and returns that revision. */
 async function writeBeyond(stage: Stage, dataDir: string, captured: number): Promise<number> {
   await using running = await stage.startElsewhere(dataDir);
   let revision = 0;
@@ -116,20 +117,20 @@ async function writeBeyond(stage: Stage, dataDir: string, captured: number): Pro
   return revision;
 }
 
-/** Waits until the watch has resumed. If the services have started a second timeline, also waits for its first full snapshot. */
+/** Waits until timeline 2 has a full snapshot, or capture has wrongly continued timeline 1. Returns the timelines with a snapshot. */
 async function awaitSecondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
   const store = new LocalStore(stage.backups);
   const read = async (): Promise<number[]> => {
     const inventory = await readInventory(store, DEMO_CLUSTER);
     return inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
   };
-  // If the event stream continues past the last captured revision without starting a new timeline, the services have wrongly joined the two
-  // clusters' histories.
+  // A capture past the last captured revision without a new timeline means that the services have joined the two histories.
   const isDecided = (withFulls: number[]) =>
     withFulls.includes(2) || (!meter.timelines.has(2) && meter.capturedRevision > captured);
   return await readUntil(read, isDecided, { everyMs: POLL_PAUSE_MS, timeoutMs: FORK_TIMEOUT_MS });
 }
 
+/** Restores the newest backup, and compares its hash at the revision `head` with that of the replacement. Returns the differences. */
 async function compareHead(
   stage: Stage,
   operator: Operator,
@@ -158,7 +159,7 @@ async function compareHead(
       ];
 }
 
-async function timelineObjects(stage: Stage, timeline: number): Promise<string[]> {
+async function listBackupFiles(stage: Stage, timeline: number): Promise<string[]> {
   const inventory = await readInventory(new LocalStore(stage.backups), DEMO_CLUSTER);
   const found = inventory.timelines.find((candidate) => candidate.timeline === timeline);
   return [...(found?.fulls ?? []), ...(found?.deltas ?? [])].map(({ key, bytes }) => `${key}:${bytes}`);

@@ -28,39 +28,41 @@ async function readKeys(
   revision: number,
 ): Promise<{ entries: Map<string, string>; leaseUse: Map<string, number> }> {
   const entries = new Map<string, string>();
-  const leaseUse = new Map<string, number>();
-  const everything = Buffer.from([0]);
-  let from = everything;
+  const keysByLease = new Map<string, number>();
+  // In etcd, the byte 0 is the lowest key, and as `range_end` it means "to the last key".
+  const zeroByte = Buffer.from([0]);
+  let from = zeroByte;
   for (;;) {
     const page = await client.kv.range({
       key: from,
-      range_end: everything,
+      range_end: zeroByte,
       revision,
       limit: PAGE_KEYS,
       serializable: true,
     });
     for (const pair of page.kvs) {
-      const value = createHash('sha256').update(pair.value).digest('hex');
+      const valueHash = createHash('sha256').update(pair.value).digest('hex');
       const lease = BigInt.asUintN(64, BigInt(pair.lease)).toString(16);
       entries.set(
         pair.key.toString('hex'),
-        `${pair.create_revision}/${pair.mod_revision}/${pair.version}/${lease}/${value}`,
+        `${pair.create_revision}/${pair.mod_revision}/${pair.version}/${lease}/${valueHash}`,
       );
-      if (lease !== '0') leaseUse.set(lease, (leaseUse.get(lease) ?? 0) + 1);
+      if (lease !== '0') keysByLease.set(lease, (keysByLease.get(lease) ?? 0) + 1);
     }
     const last = page.kvs.at(-1);
-    if (!page.more || last === undefined) return { entries, leaseUse };
+    if (!page.more || last === undefined) return { entries, leaseUse: keysByLease };
+    // Continue with the first possible key after the last one.
     from = Buffer.concat([last.key, Buffer.from([0])]);
   }
 }
 
-async function readLeases(member: EtcdMember, leaseUse: Map<string, number>): Promise<LiveState['leases']> {
+async function readLeases(member: EtcdMember, keysByLease: Map<string, number>): Promise<LiveState['leases']> {
   const leases: LiveState['leases'] = new Map();
   for (const id of await member.leases()) {
     const { ttlSeconds, grantedTtlSeconds } = await member.leaseTimeToLive(id);
     const hex = BigInt.asUintN(64, id).toString(16);
     // etcd reports a TTL of -1 for a lease that has expired.
-    if (ttlSeconds !== -1) leases.set(hex, { ttlSeconds: grantedTtlSeconds, keys: leaseUse.get(hex) ?? 0 });
+    if (ttlSeconds !== -1) leases.set(hex, { ttlSeconds: grantedTtlSeconds, keys: keysByLease.get(hex) ?? 0 });
   }
   return leases;
 }
@@ -124,9 +126,9 @@ function compareLeases(
   for (const [id, lease] of live) {
     const found = restored.get(id);
     if (found?.ttlSeconds !== lease.ttlSeconds || found.keys !== lease.keys) {
-      const words = found === undefined ? 'nothing' : `TTL ${found.ttlSeconds} s with ${found.keys} keys`;
+      const foundText = found === undefined ? 'nothing' : `TTL ${found.ttlSeconds} s with ${found.keys} keys`;
       differences.push(
-        `The lease ${id} differs in the restored cluster. Expected TTL ${lease.ttlSeconds} s with ${lease.keys} keys, but found ${words}.`,
+        `The lease ${id} differs in the restored cluster. Expected TTL ${lease.ttlSeconds} s with ${lease.keys} keys, but found ${foundText}.`,
       );
     }
   }

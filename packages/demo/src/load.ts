@@ -40,22 +40,23 @@ export class Load {
    * smallest and largest values.
    */
   async foundation(): Promise<void> {
-    for (const [ttlSeconds, keys] of [
+    for (const [ttlSeconds, keyCount] of [
       [3600, 20],
       [7200, 5],
       [86_400, 1],
     ] as const) {
-      await this.#grant(ttlSeconds, keys);
+      await this.#grant(ttlSeconds, keyCount);
     }
     // This TTL is long enough for the lease's keys to be written, even on a slow machine. It is short enough for the lease to expire before
     // the demo reads the state of the live cluster.
     await this.#grant(4, 10);
+    // A lease without keys.
     await this.#grant(1800, 0);
     for (let index = 0; index < SECRETS; index++) {
-      await this.#put(`${MISTAKE_PREFIX}ns-${index % 7}/secret-${index}`, this.#value(200));
+      await this.#put(`${MISTAKE_PREFIX}ns-${index % 7}/secret-${index}`, this.#randomValue(200));
     }
     await this.#put('/empty', Buffer.alloc(0));
-    await this.#put(Buffer.from([0x00, 0xff, 0x80, 0x0a]), this.#value(64));
+    await this.#put(Buffer.from([0x00, 0xff, 0x80, 0x0a]), this.#randomValue(64));
     await this.#put('/registry/configmaps/large', this.#random.bytes(VALUE_BYTES_MAX));
   }
 
@@ -88,15 +89,16 @@ export class Load {
     await this.#client.kv.compact({ revision, physical: true });
   }
 
+  /** Sends one randomly chosen kind of request. */
   async #step(newLeases: boolean): Promise<void> {
     const dice = this.#random.fraction();
-    if (dice < 0.6) await this.#put(this.#pod(), this.#value(this.#random.integer(100, 1_500)));
-    else if (dice < 0.7) await this.#put('/registry/masterleases/hot', this.#value(80));
-    else if (dice < 0.78) await this.#deleteKey(this.#pod());
+    if (dice < 0.6) await this.#put(this.#randomPodKey(), this.#randomValue(this.#random.integer(100, 1_500)));
+    else if (dice < 0.7) await this.#put('/registry/masterleases/hot', this.#randomValue(80));
+    else if (dice < 0.78) await this.#deleteKey(this.#randomPodKey());
     else if (dice < 0.9) await this.#transaction(this.#random.integer(2, 24));
     else if (dice < 0.93) await this.#fillAndSweep();
     else if (dice < 0.98) await this.#leasedPut(newLeases);
-    else if (dice < 0.995) await this.#put(this.#pod(), Buffer.alloc(0));
+    else if (dice < 0.995) await this.#put(this.#randomPodKey(), Buffer.alloc(0));
     else {
       await this.#put(
         `/registry/configmaps/bundle-${this.#random.integer(0, 4)}`,
@@ -105,44 +107,46 @@ export class Load {
     }
   }
 
-  /** Puts a few keys under one prefix. It then removes them with one range deletion, in a transaction that also contains a put. */
+  /** Puts a few keys under one prefix, and removes them with one range deletion. Half of the time, that is in a transaction with a put. */
   async #fillAndSweep(): Promise<void> {
     const prefix = `/jobs/${this.#sequence++}/`;
-    for (let index = 0; index < 4; index++) await this.#put(`${prefix}${index}`, this.#value(60));
+    for (let index = 0; index < 4; index++) await this.#put(`${prefix}${index}`, this.#randomValue(60));
     if (this.#random.fraction() < 0.5) {
       await this.#deleteRange(prefix);
       return;
     }
     await this.#commit([
       { request_delete_range: { key: Buffer.from(prefix), range_end: endOfPrefix(prefix) } },
-      put(`/jobs-done/${this.#sequence}`, this.#value(40)),
+      put(`/jobs-done/${this.#sequence}`, this.#randomValue(40)),
     ]);
   }
 
+  /** Commits one transaction on distinct pods, in which every fourth operation is a deletion. */
   async #transaction(operations: number): Promise<void> {
     const keys = new Set<string>();
-    while (keys.size < operations) keys.add(this.#pod());
+    while (keys.size < operations) keys.add(this.#randomPodKey());
     await this.#commit(
       [...keys].map((key, index) =>
         index % 4 === 3
           ? { request_delete_range: { key: Buffer.from(key) } }
-          : put(key, this.#value(this.#random.integer(20, 400))),
+          : put(key, this.#randomValue(this.#random.integer(20, 400))),
       ),
     );
   }
 
   async #leasedPut(newLeases: boolean): Promise<void> {
     const lease = this.#leases[this.#random.integer(0, this.#leases.length - 1)]!;
-    await this.#put(`/registry/leases/${this.#random.integer(0, 200)}`, this.#value(120), lease);
+    await this.#put(`/registry/leases/${this.#random.integer(0, 200)}`, this.#randomValue(120), lease);
     if (newLeases && this.#random.fraction() < 0.05) await this.#grant(this.#random.integer(600, 6_000), 2);
   }
 
-  async #grant(ttlSeconds: number, keys: number): Promise<void> {
+  async #grant(ttlSeconds: number, keyCount: number): Promise<void> {
     const { ID: lease } = await this.#client.leaseClient.leaseGrant({ TTL: ttlSeconds });
     this.totals.leases++;
     // Only leases that outlive the demo are used for later puts: etcd refuses a put with an expired lease.
     if (ttlSeconds > 60) this.#leases.push(lease);
-    for (let index = 0; index < keys; index++) await this.#put(`/sessions/${lease}/${index}`, this.#value(50), lease);
+    for (let index = 0; index < keyCount; index++)
+      await this.#put(`/sessions/${lease}/${index}`, this.#randomValue(50), lease);
   }
 
   async #put(key: string | Buffer, value: Buffer, lease?: string): Promise<void> {
@@ -151,17 +155,17 @@ export class Load {
       value,
       ...(lease === undefined ? {} : { lease }),
     });
-    this.#count(answer.header.revision, 1, value.length);
+    this.#addToTotals(answer.header.revision, 1, value.length);
   }
 
   async #deleteKey(key: string): Promise<void> {
     const answer = await this.#client.kv.deleteRange({ key: Buffer.from(key) });
-    this.#count(answer.header.revision, Number(answer.deleted), 0);
+    this.#addToTotals(answer.header.revision, Number(answer.deleted), 0);
   }
 
   async #deleteRange(prefix: string): Promise<number> {
     const answer = await this.#client.kv.deleteRange({ key: Buffer.from(prefix), range_end: endOfPrefix(prefix) });
-    this.#count(answer.header.revision, Number(answer.deleted), 0);
+    this.#addToTotals(answer.header.revision, Number(answer.deleted), 0);
     return Number(answer.header.revision);
   }
 
@@ -174,21 +178,21 @@ export class Load {
         operation.request_put === undefined ? Number(answer.responses[index]?.response_delete_range?.deleted ?? 0) : 1;
       bytes += operation.request_put?.value?.length ?? 0;
     });
-    this.#count(answer.header.revision, events, bytes);
+    this.#addToTotals(answer.header.revision, events, bytes);
   }
 
-  #count(revision: string, events: number, bytes: number): void {
+  #addToTotals(revision: string, events: number, bytes: number): void {
     this.totals.requests++;
     this.totals.events += events;
     this.totals.bytes += bytes;
     this.totals.revision = Math.max(this.totals.revision, Number(revision));
   }
 
-  #pod(): string {
+  #randomPodKey(): string {
     return `/registry/pods/ns-${this.#random.integer(0, 9)}/pod-${this.#random.integer(0, PODS)}`;
   }
 
-  #value(length: number): Buffer {
+  #randomValue(length: number): Buffer {
     return this.#random.bytes(length);
   }
 }

@@ -39,6 +39,7 @@ export class Operator {
 
   /** Polls the status until the watcher has captured `revision`, and has read the TTLs of all known leases from etcd. */
   async leasesKnown(revision: number): Promise<void> {
+    // The number of leases whose TTL the watcher is still asking etcd for. It is absent once all are known.
     let ttlsAsked: number | undefined;
     const areKnown = async (): Promise<boolean> => {
       const capture = (await owners(this.#bus).get(clusterKey(this.#cluster)))?.value.capture;
@@ -51,16 +52,13 @@ export class Operator {
     });
   }
 
-  /**
-   * Requests deltas until `revision` is uploaded in the given `timeline`. One request may not be enough, because the watcher service may
-   * not have captured the revision yet.
-   */
+  /** Requests deltas until `revision` is uploaded in `timeline`. The watcher may not have captured it by the first request. */
   async storeUpTo(timeline: number, revision: number): Promise<void> {
     const flush = async (): Promise<boolean> => {
-      const unstored = await flushEvents(this.#bus, this.#cluster);
+      const flushFailure = await flushEvents(this.#bus, this.#cluster);
       const position = (await positions(this.#bus).get(positionKey(this.#cluster)))?.value;
       const isStored = position !== undefined && position.timeline >= timeline && position.revision >= revision;
-      return isStored && unstored === undefined;
+      return isStored && flushFailure === undefined;
     };
     if (await pollUntil(flush, POLLING)) return;
     throw new EtcdOpsError('BUS_FAILED', {
@@ -84,6 +82,7 @@ export class Operator {
 
   async #runTask(kind: TaskKind, ask: () => Promise<string>): Promise<TaskResult> {
     const results: TaskResult[] = [];
+    // `wake` ends the current wait of the loop below when a result arrives.
     let wake = (): void => {};
     // Subscribe before the request: a quick task may finish before its id is known here.
     const subscription = this.#bus.nc.subscribe(doneSubject(kind, this.#cluster), {

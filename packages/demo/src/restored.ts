@@ -19,10 +19,7 @@ export interface RestoreResult {
   dataDir: string;
 }
 
-/**
- * Requests a restore over NATS, and starts a real etcd from the result. It then compares that etcd with the recorded state of the live
- * cluster, and tests a write.
- */
+/** Requests a restore over NATS, starts a real etcd from the result, compares it with the recorded live state, and tests a write. */
 export async function restoreAndCompare(scene: {
   stage: Stage;
   narrator: Narrator;
@@ -45,7 +42,11 @@ export async function restoreAndCompare(scene: {
     }),
   );
   const restoreMs = Math.round(performance.now() - begunAtMs);
-  const { restored, comparison, refusal } = await narrator.step(
+  const {
+    restored,
+    comparison,
+    refusal: writeFailure,
+  } = await narrator.step(
     {
       en: 'Start etcd from the restored data, compare its state, and write a key',
       zh: '用恢复出的数据启动 etcd，比较状态，并写入一个 key',
@@ -57,11 +58,11 @@ export async function restoreAndCompare(scene: {
     },
   );
   const { endedLeases } = comparison;
-  const differences = refusal === undefined ? comparison.differences : [...comparison.differences, refusal];
-  const equal = comparison.equal && refusal === undefined;
+  const differences = writeFailure === undefined ? comparison.differences : [...comparison.differences, writeFailure];
+  const equal = comparison.equal && writeFailure === undefined;
   narrator.line({
-    en: `    ${equal ? 'equal' : 'NOT EQUAL'}: revision ${restored.revision}, ${restored.keys.size} keys, ${restored.leases.size} leases, HashKV ${restored.hash}, ${refusal === undefined ? 'takes writes' : 'REFUSES WRITES'}, ready in ${formatDuration(restoreMs)}`,
-    zh: `    ${equal ? '一致' : '不一致'}：revision ${restored.revision}，${restored.keys.size} 个 key，${restored.leases.size} 个租约，HashKV ${restored.hash}，${refusal === undefined ? '可以写入' : '拒绝写入'}，用时 ${formatDuration(restoreMs)}`,
+    en: `    ${equal ? 'equal' : 'NOT EQUAL'}: revision ${restored.revision}, ${restored.keys.size} keys, ${restored.leases.size} leases, HashKV ${restored.hash}, ${writeFailure === undefined ? 'takes writes' : 'REFUSES WRITES'}, ready in ${formatDuration(restoreMs)}`,
+    zh: `    ${equal ? '一致' : '不一致'}：revision ${restored.revision}，${restored.keys.size} 个 key，${restored.leases.size} 个租约，HashKV ${restored.hash}，${writeFailure === undefined ? '可以写入' : '拒绝写入'}，用时 ${formatDuration(restoreMs)}`,
   });
   return {
     title,
@@ -96,6 +97,7 @@ async function readAndCompare(
   live: LiveState,
 ): Promise<{ restored: LiveState; comparison: Comparison }> {
   const { revision } = await member.linearizableRead();
+  // The restored cluster cannot be read at the live revision, so report an empty state.
   if (revision < live.revision) {
     const restored = { revision, compactRevision: -1, hash: 0, keys: new Map(), leases: new Map() };
     return {

@@ -46,10 +46,11 @@ interface RecordedStates {
 export async function runDemo(options: DemoOptions): Promise<void> {
   const narrator = new Narrator(options.output === 'json' ? process.stderr : process.stdout);
   await using stage = await Stage.set({ etcdVersion: options.etcdVersion });
-  const interrupt = interruption();
+  const interrupt = listenForInterrupt();
   try {
     const daemon = await Promise.race([runSteps(stage, narrator, options), interrupt.happened]);
     if (options.keep !== true) return;
+    // With --keep, everything keeps running until Ctrl-C, which is then a normal end.
     printExamples(stage, daemon, narrator);
     await Promise.race([daemon.ended, interrupt.happened.catch(() => undefined)]);
     narrator.chapter({
@@ -74,7 +75,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
 }
 
 /** Rejects at Ctrl-C or SIGTERM, so that everything that runs is stopped and removed during cleanup. */
-function interruption(): { happened: Promise<never>; forget(): void } {
+function listenForInterrupt(): { happened: Promise<never>; forget(): void } {
   const { promise: happened, reject } = Promise.withResolvers<never>();
   happened.catch(() => {});
   const onSignal = (signal: NodeJS.Signals): void =>
@@ -93,13 +94,14 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
   const load = new Load(live.client, options.seed);
 
   narrator.chapter({ en: 'Backup', zh: '备份' });
-  const { daemon, meter, operator } = await capture(stage, narrator, live, load);
+  const { daemon, meter, operator } = await backUpUnderLoad(stage, narrator, live, load);
   const recorded = await makeTheMistake(narrator, live, load);
 
   narrator.chapter({ en: 'Disaster', zh: '事故' });
   await loseTheCluster(narrator, stage, live, meter, recorded);
   await narrator.step(
     { en: 'Upload the remaining captured changes as a delta', zh: '将剩余的已捕获变更上传为一个增量备份' },
+    // The lost cluster is timeline 1.
     () => operator.storeUpTo(1, recorded.newest.revision),
   );
 
@@ -131,6 +133,7 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
   const { result: fork, daemon: restarted } = await proveFork({
     stage,
     narrator,
+    // The second restore has the state from before the mistake.
     dataDir: results[1]!.dataDir,
     captured: recorded.newest.revision,
   });
@@ -157,11 +160,11 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
     totalMs: Math.round(narrator.elapsedMs),
   };
   options.onReport(describeReport(report), `\n${renderReport(report)}`);
-  if (!report.equal) throw unequal([...results, fork]);
+  if (!report.equal) throw mismatchError([...results, fork]);
   return restarted;
 }
 
-async function capture(
+async function backUpUnderLoad(
   stage: Stage,
   narrator: Narrator,
   live: RunningEtcd,
@@ -250,11 +253,13 @@ async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load)
     () => load.makeTheMistake(),
     ({ deleted }) => ({ en: `${deleted} keys deleted at once`, zh: `一次删除 ${deleted} 个 key` }),
   );
+  // The recorded state must be the one directly before the deletion.
   if (mistake.revision !== revision + 1) {
     throw new EtcdOpsError('ETCD_FAILED', {
       message: `The cluster received unexpected writes: revision ${mistake.revision} follows ${revision}`,
     });
   }
+  // Grant no new leases, because the demo does not wait again for the watcher to read their TTLs.
   await load.run({ requests: REQUESTS_AFTER, newLeases: false });
   const newest = await narrator.step(
     { en: 'Write more data, and record the state of the cluster again', zh: '继续写入数据，再次记录状态' },
@@ -287,7 +292,7 @@ async function loseTheCluster(
   );
 }
 
-function unequal(results: readonly (RestoreResult | ForkResult)[]): EtcdOpsError {
+function mismatchError(results: readonly (RestoreResult | ForkResult)[]): EtcdOpsError {
   const differences = results.flatMap((result) =>
     result.differences.map((difference) => `The check of ${result.title.en} failed. ${difference}`),
   );

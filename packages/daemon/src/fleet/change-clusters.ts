@@ -63,7 +63,7 @@ export async function addClusters(
   const taken = wanted.filter(({ name }) => known.some((one) => one.name === name));
   if (taken.length > 0) throw nameTaken(taken.map(({ name }) => name));
   const others = [...known.flatMap(({ spec }) => spec ?? []), ...wanted];
-  const warned = await Promise.all(
+  const warningsBySpec = await Promise.all(
     wanted.map(async (spec) => [...sharedEndpoints(spec, others), ...(await etcdWarnings(spec, options))]),
   );
   if (options.dryRun) await checkNatsCapacity(bus, wanted);
@@ -72,7 +72,7 @@ export async function addClusters(
     cluster: spec.name,
     action: 'added',
     backups: describeRepository(spec),
-    warnings: warned[index]!,
+    warnings: warningsBySpec[index]!,
     ...(revisions && { revision: revisions[index]! }),
   }));
 }
@@ -99,7 +99,7 @@ export async function registerClusters(
   return revisions;
 }
 
-/** @throws NatsCapacityError */
+/** Throws a NatsCapacityError if the streams of the clusters do not fit, or would drop changes. It reserves nothing. */
 async function checkNatsCapacity(bus: Bus, clusters: readonly ClusterSpec[]): Promise<void> {
   try {
     const plan = await planWithinCapacity({ core: bus }, { clusters, isPruned: () => false });
@@ -124,15 +124,12 @@ function nameTaken(names: readonly string[]): EtcdOpsError {
   });
 }
 
-/**
- * Changes the stored spec of one cluster, for `cluster edit`.
- * @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another process changed the spec first.
- */
+/** Changes the stored spec of one cluster, for `cluster edit`. Throws CLUSTER_SPEC_CHANGED if another process changed it first. */
 export async function editCluster(bus: Bus, name: string, options: EditOptions): Promise<ClusterChange> {
   const { replacement, set = [], unset = [], revision } = options;
   const stored = await readFleetSpec(bus, name);
   if (revision !== undefined && revision !== stored.revision) throw changedMeanwhile(name, stored.revision);
-  const base = replacement === undefined ? stored.spec : { ...replacement, ...ownerOf(stored) };
+  const base = replacement === undefined ? stored.spec : { ...replacement, ...managedByField(stored) };
   const spec = editSpec(base, { set, unset }, '.');
   if (spec.encryption !== undefined) await readRecipients(spec.encryption);
   const others = (await readSpecs(bus)).flatMap((one) => one.spec ?? []);
@@ -140,10 +137,8 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
     ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
-    // An edit normally warns that the next `apply` of the fleet file will overwrite the edit. Skip that warning if only `takeOver` changes.
-    // That field is a one-time confirmation that the cluster may take over diverged backups, so it is harmless to lose the field
-    // afterwards.
-    ...(changesOnlyTakeOver(stored.spec, spec) ? [] : fileWarning(stored.spec)),
+    // `takeOver` is a one-time confirmation, so there is no need to warn that the next `apply` of the fleet file will remove it.
+    ...(changesOnlyTakeOver(stored.spec, spec) ? [] : overwriteWarning(stored.spec)),
     ...unknownWarning(stored),
   ];
   const change = { cluster: name, action: 'edited' as const, backups: describeRepository(spec), warnings };
@@ -152,6 +147,7 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
   if (isResized) await checkNatsCapacity(bus, [spec]);
   if (options.dryRun) return change;
   if (isResized) await reserveFleet({ core: bus }, { clusters: [spec], isPruned: () => false });
+  // With the previous value, `update` preserves the fields that a newer etcd-ops version has added.
   const before = { value: stored.spec, unknown: stored.unknown ?? [] };
   const written = await clusterSpecs(bus).update(clusterKey(name), spec, stored.revision, before);
   if (written === undefined) throw changedMeanwhile(name);
@@ -162,7 +158,7 @@ function changesOnlyTakeOver(before: ClusterSpec, after: ClusterSpec): boolean {
   return after.takeOver !== undefined && isDeepStrictEqual({ ...before, takeOver: after.takeOver }, after);
 }
 
-function ownerOf({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'managedBy'> {
+function managedByField({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'managedBy'> {
   return managedBy === undefined ? {} : { managedBy };
 }
 
@@ -173,10 +169,7 @@ function changedMeanwhile(name: string, revision?: number): EtcdOpsError {
   });
 }
 
-/**
- * Stops backing up a cluster, and keeps its existing backups. `confirm` is called with the location of those backups, and can throw to
- * cancel the removal.
- */
+/** Stops backing up a cluster, and keeps its backups. `confirm` is called with their location, and can throw to cancel. */
 export async function removeCluster(
   bus: Bus,
   name: string,
@@ -189,8 +182,8 @@ export async function removeCluster(
   if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
   const backups = describeRepository(spec);
   // The secondary stores of an unregistered cluster are unknown, because its spec is copied from another cluster.
-  const kept = [BACKUPS_STAY, explainDeletion(unregistered ? { ...spec, destinations: [] } : spec)];
-  const warnings = [...(unregistered ? [] : fileWarning(spec)), ...kept];
+  const backupNotes = [BACKUPS_STAY, explainDeletion(unregistered ? { ...spec, destinations: [] } : spec)];
+  const warnings = [...(unregistered ? [] : overwriteWarning(spec)), ...backupNotes];
   const change = { cluster: name, action: 'removed' as const, backups, warnings };
   if (options.dryRun) return change;
   await options.confirm(backups);
@@ -207,6 +200,7 @@ async function findUnregistered(bus: Bus, name: string): Promise<ClusterSpec | u
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if ((await specs.get(key)) !== undefined || (await specs.wasDeleted(key))) return undefined;
   const inspector = new StoreInspector();
+  // Try each store once, with the spec of one of its clusters under the wanted name.
   for (const [first] of Map.groupBy(await specs.all(), ({ value }) => storeLocationKey(value.store)).values()) {
     const spec = { ...first!.value, name };
     if ((await inspector.readBackups(spec)) !== undefined) return spec;
@@ -214,7 +208,7 @@ async function findUnregistered(bus: Bus, name: string): Promise<ClusterSpec | u
   return undefined;
 }
 
-function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
+function overwriteWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
     {

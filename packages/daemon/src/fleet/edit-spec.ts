@@ -13,12 +13,9 @@ export interface SpecEdit {
 }
 
 /** The fields that cannot be edited, because they identify the cluster's backups. A different name means a different repository. */
-const FIXED = ['version', 'name', 'managedBy'];
+const FIXED_FIELDS = ['version', 'name', 'managedBy'];
 
-/**
- * Returns the spec with the edit applied. Relative file paths are resolved against `directory`.
- * @throws UsageError listing every mistake with the path of its field.
- */
+/** Returns the edited spec, with relative paths resolved against `directory`. A UsageError lists every mistake with its field. */
 export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): ClusterSpec {
   const edited = structuredClone(spec) as Record<string, unknown>;
   const problems: UsageProblem[] = [];
@@ -26,11 +23,12 @@ export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): 
     ...edit.set.map((text) => ['--set', text] as const),
     ...edit.unset.map((text) => ['--unset', text] as const),
   ]) {
+    // `--set` has the form `path=value`, and `--unset` has only the path. `pathEnd` is -1 if the `=` is missing.
     const pathEnd = flag === '--set' ? written.indexOf('=') : written.length;
     const path = written.slice(0, Math.max(0, pathEnd)).split('.');
     const problem = pathProblem(path, pathEnd);
     if (problem === undefined) {
-      assign(edited, path, flag === '--set' ? valueOf(written.slice(pathEnd + 1)) : undefined);
+      assign(edited, path, flag === '--set' ? parseValue(written.slice(pathEnd + 1)) : undefined);
     } else {
       const { said, remedy } = problem;
       problems.push({
@@ -41,15 +39,15 @@ export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): 
   }
   if (problems.length > 0) throw new UsageError(problems);
   const read = readWrittenSpec(clusterSpecSchema, withFleetDefaults(edited), { directory, isNew: false });
-  return resolveSpec(specOrFaults(read), directory);
+  return resolveSpec(requireValid(read), directory);
 }
 
 /** @throws UsageError listing every mistake with the path of its field. */
 export function checkSpec(value: unknown): ClusterSpec {
-  return specOrFaults(readSpecOrFaults(clusterSpecSchema, value));
+  return requireValid(readSpecOrFaults(clusterSpecSchema, value));
 }
 
-function specOrFaults(read: ReadSpec): ClusterSpec {
+function requireValid(read: ReadSpec): ClusterSpec {
   if (read.spec !== undefined) return read.spec;
   throw new UsageError(
     faultsOf(read).map((issue): UsageProblem => {
@@ -72,6 +70,7 @@ function pathProblem(
   path: readonly string[],
   pathEnd: number,
 ): { said: LocalizedText; remedy: LocalizedText } | undefined {
+  // `__proto__` and `constructor` are refused, because assigning through them would change a prototype.
   if (pathEnd < 1 || path.some((part) => part === '' || part === '__proto__' || part === 'constructor')) {
     return {
       said: { en: 'this does not have the form path=value', zh: '不是 path=value 的形式' },
@@ -81,7 +80,7 @@ function pathProblem(
       },
     };
   }
-  if (!FIXED.includes(path[0]!)) return undefined;
+  if (!FIXED_FIELDS.includes(path[0]!)) return undefined;
   return {
     said: { en: `${path[0]!} cannot be changed`, zh: `${path[0]!} 不能修改` },
     remedy: {
@@ -92,7 +91,7 @@ function pathProblem(
 }
 
 /** Parses a value as YAML. Text that is not valid YAML, such as a cron schedule that begins with `*`, is used as written. */
-function valueOf(written: string): unknown {
+function parseValue(written: string): unknown {
   try {
     return parse(written) as unknown;
   } catch {
@@ -100,6 +99,7 @@ function valueOf(written: string): unknown {
   }
 }
 
+/** Sets the value at a path, and creates missing parent objects. The value `undefined` deletes the field instead. */
 function assign(target: Record<string, unknown>, path: readonly string[], value: unknown): void {
   let inner = target;
   for (const part of path.slice(0, -1)) {

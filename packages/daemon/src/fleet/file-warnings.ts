@@ -31,7 +31,7 @@ export async function clusterFileWarnings(spec: ClusterSpec): Promise<LocalizedT
     ...(await tlsWarnings('tls', tls)),
     ...(await secretWarnings('auth.passwordFile', auth?.passwordFile)),
     ...(await secretWarnings('maintenanceAuth.passwordFile', maintenanceAuth?.passwordFile)),
-    ...(encryption === undefined ? [] : await warningsOf('encryption', () => readRecipients(encryption))),
+    ...(encryption === undefined ? [] : await warnIfFails('encryption', () => readRecipients(encryption))),
     ...(await storeWarnings('store', store)),
     ...(
       await Promise.all(destinations.map((one) => storeWarnings(`destinations.${one.name}.store`, one.store)))
@@ -50,7 +50,7 @@ export async function settingsFileWarnings({ nats, identityFiles = [] }: Fleet['
     ...(await secretWarnings('nats.credsFile', credsFile)),
     ...(identityFiles.length === 0
       ? []
-      : await warningsOf('identityFiles', () => Identities.fromFiles([...identityFiles]))),
+      : await warnIfFails('identityFiles', () => Identities.fromFiles([...identityFiles]))),
   ];
 }
 
@@ -58,7 +58,7 @@ async function storeWarnings(where: string, store: ClusterSpec['store']): Promis
   if (store.provider === 'Local') return [];
   return [
     ...(await tlsWarnings(where, { caFile: store.caFile })),
-    ...(await warningsOf(`${where}.credentials`, () => checkCredentials(store))),
+    ...(await warnIfFails(`${where}.credentials`, () => checkCredentials(store))),
   ];
 }
 
@@ -68,15 +68,16 @@ interface TlsFiles {
   keyFile?: string | undefined;
 }
 
+/** Checks each TLS file, and that the key matches the certificate. `where` is the path of the setting. The helpers add to `warnings`. */
 async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFiles): Promise<LocalizedText[]> {
   const warnings: LocalizedText[] = [];
-  const ca = await pemOf(`${where}.caFile`, caFile, { use: 'certificates', warnings });
-  if (ca !== undefined) certificatesOf(`${where}.caFile: ${caFile}`, ca, warnings);
-  const cert = await pemOf(`${where}.certFile`, certFile, { use: 'certificates', warnings });
+  const ca = await readPemOrWarn(`${where}.caFile`, caFile, { use: 'certificates', warnings });
+  if (ca !== undefined) parseCertificates(`${where}.caFile: ${caFile}`, ca, warnings);
+  const cert = await readPemOrWarn(`${where}.certFile`, certFile, { use: 'certificates', warnings });
   const certificate =
-    cert === undefined ? undefined : certificatesOf(`${where}.certFile: ${certFile}`, cert, warnings)[0];
-  const key = await pemOf(`${where}.keyFile`, keyFile, { use: 'key', warnings });
-  const privateKey = key === undefined ? undefined : keyOf(`${where}.keyFile: ${keyFile}`, key, warnings);
+    cert === undefined ? undefined : parseCertificates(`${where}.certFile: ${certFile}`, cert, warnings)[0];
+  const key = await readPemOrWarn(`${where}.keyFile`, keyFile, { use: 'key', warnings });
+  const privateKey = key === undefined ? undefined : parseKey(`${where}.keyFile: ${keyFile}`, key, warnings);
   if (certificate !== undefined && privateKey !== undefined && !certificate.checkPrivateKey(privateKey)) {
     warnings.push({
       en: `${where}.keyFile: ${keyFile} is not the key of the certificate ${certFile}`,
@@ -93,7 +94,7 @@ async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFile
 }
 
 /** Reads a PEM file. Returns undefined if no path is given. If the file is unusable, adds a warning and returns undefined. */
-async function pemOf(
+async function readPemOrWarn(
   where: string,
   path: string | undefined,
   { use, warnings }: { use: PemUse; warnings: LocalizedText[] },
@@ -109,7 +110,7 @@ async function pemOf(
   }
 }
 
-function certificatesOf(where: string, text: string, warnings: LocalizedText[]): X509Certificate[] {
+function parseCertificates(where: string, text: string, warnings: LocalizedText[]): X509Certificate[] {
   const found: X509Certificate[] = [];
   for (const block of text.match(CERTIFICATE) ?? []) {
     try {
@@ -128,7 +129,7 @@ function certificatesOf(where: string, text: string, warnings: LocalizedText[]):
   return found;
 }
 
-function keyOf(where: string, text: string, warnings: LocalizedText[]): KeyObject | undefined {
+function parseKey(where: string, text: string, warnings: LocalizedText[]): KeyObject | undefined {
   try {
     return createPrivateKey(text);
   } catch {
@@ -175,7 +176,7 @@ async function readOrWarn(
   return undefined;
 }
 
-async function warningsOf(where: string, work: () => Promise<unknown>): Promise<LocalizedText[]> {
+async function warnIfFails(where: string, work: () => Promise<unknown>): Promise<LocalizedText[]> {
   try {
     await work();
     return [];

@@ -25,7 +25,7 @@ const PLACEHOLDER = {
   remedy: { en: 'Replace CHANGE-ME with your own value.', zh: '请把 CHANGE-ME 替换为实际的值。' },
 };
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
-const CORRECT = {
+const DEFAULT_REMEDY = {
   en: 'Correct the value; docs/operations/fleet.md shows a complete example.',
   zh: '请更正该值；完整示例见 docs/zh/operations/fleet.md。',
 };
@@ -43,7 +43,7 @@ type Path = readonly PropertyKey[];
 
 /**
  * Reads the clusters of a YAML file. Relative paths in the file are resolved against its directory. `mayBeEmpty` accepts `clusters: []`,
- * and `preset` overrides the file's preset.
+ * `preset` overrides the file's preset, and `refusesPlaceholder` rejects a CHANGE-ME that is not in a comment.
  * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when the file cannot be read.
  */
 export async function readFleetFile(
@@ -58,23 +58,22 @@ export async function readFleetFile(
     remedy: { en: 'Specify the file that lists the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
   });
   const name = basename(path);
+  // The line of the first placeholder, counted from 1, or 0 if there is none.
   const line = refusesPlaceholder ? text.split('\n').findIndex((one) => /^[^#]*CHANGE-ME/.test(one)) + 1 : 0;
-  if (line > 0) throw wrongFile(name, [{ line, ...PLACEHOLDER }]);
+  if (line > 0) throw invalidFile(name, [{ line, ...PLACEHOLDER }]);
   const origin = { name, directory: dirname(resolve(path)), preset };
-  return withEtcdConfigRefused(name, text, () => readerOf(text, origin).read({ mayBeEmpty }));
+  // The wrapper gives a specific error if the file is etcd's own configuration file.
+  return withEtcdConfigRefused(name, text, () => openReader(text, origin).read({ mayBeEmpty }));
 }
 
 /** Parses the text of a fleet file, as `readFleetFile` does. */
 export function parseFleet(text: string, origin: FileOrigin): Fleet {
-  return readerOf(text, origin).read();
+  return openReader(text, origin).read();
 }
 
-/**
- * Parses YAML text that contains either one cluster or a whole fleet file.
- * @throws UsageError as readFleetFile.
- */
+/** Parses YAML text that contains either one cluster or a whole fleet file. It throws as `readFleetFile` does. */
 export function parseClusters(text: string, origin: FileOrigin): ClusterSpec[] {
-  return readerOf(text, origin).readClusters();
+  return openReader(text, origin).readClusters();
 }
 
 interface FileOrigin {
@@ -86,9 +85,9 @@ interface FileOrigin {
   preset?: PresetName | undefined;
 }
 
-function readerOf(text: string, origin: FileOrigin): FleetReader {
+function openReader(text: string, origin: FileOrigin): FleetReader {
   if (text.length > FILE_BYTES_MAX) {
-    throw wrongFile(origin.name, [
+    throw invalidFile(origin.name, [
       {
         line: 1,
         problem: { en: 'the file is too large', zh: '文件过大' },
@@ -98,7 +97,7 @@ function readerOf(text: string, origin: FileOrigin): FleetReader {
   }
   const { document, lines, faults } = readYaml(text, { uniqueKeys: true, merge: true });
   if (faults.length > 0) {
-    throw wrongFile(
+    throw invalidFile(
       origin.name,
       faults.map(({ line, code, problem }) =>
         code === 'MULTIPLE_DOCS'
@@ -117,7 +116,7 @@ interface FleetProblem {
 }
 
 /** Builds the error for an invalid file. It sorts the mistakes by line, because users correct them in that order. */
-function wrongFile(name: string, problems: readonly FleetProblem[]): UsageError {
+function invalidFile(name: string, problems: readonly FleetProblem[]): UsageError {
   return new UsageError(
     problems
       .toSorted((left, right) => left.line - right.line)
@@ -146,16 +145,17 @@ class FleetReader {
   read({ mayBeEmpty = false } = {}): Fleet {
     const schema = mayBeEmpty ? emptyFleetFileSchema : fleetFileSchema;
     const { value, faults } = coerceSettings(schema, withoutExtensions(this.#plainValue()));
-    for (const { path, message } of faults) this.#add(path, withPath(path.map(String).join('.'), message), CORRECT);
+    for (const { path, message } of faults)
+      this.#add(path, withPath(path.map(String).join('.'), message), DEFAULT_REMEDY);
     const parsed = schema.safeParse(value);
     // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.
     if (!parsed.success) this.#addIssues(parsed.error.issues, []);
     const { clusters: written, defaults, preset, ...settings } = parsed.data ?? extractClusters(value);
     const clusters = written.flatMap((cluster, index) =>
-      this.#cluster(cluster, { defaults, preset }, ['clusters', index]),
+      this.#readCluster(cluster, { defaults, preset }, ['clusters', index]),
     );
     this.#addDuplicateNames(written);
-    if (this.#problems.length > 0) throw wrongFile(this.#origin.name, this.#problems);
+    if (this.#problems.length > 0) throw invalidFile(this.#origin.name, this.#problems);
     const unsized = clusters
       .filter((_, index) => (written[index]!['eventBytesMax'] ?? defaults['eventBytesMax']) === undefined)
       .map(({ name }) => name);
@@ -166,7 +166,7 @@ class FleetReader {
     if (this.#has(['clusters'])) return this.read().clusters;
     const value = this.#plainValue();
     if (isPlain(value)) {
-      const clusters = this.#cluster(value, { defaults: {} }, []);
+      const clusters = this.#readCluster(value, { defaults: {} }, []);
       if (this.#problems.length === 0) return clusters;
     } else {
       this.#add(
@@ -178,7 +178,7 @@ class FleetReader {
         },
       );
     }
-    throw wrongFile(this.#origin.name, this.#problems);
+    throw invalidFile(this.#origin.name, this.#problems);
   }
 
   #plainValue(): unknown {
@@ -186,11 +186,12 @@ class FleetReader {
       return plainValue(this.#document);
     } catch (error) {
       if (!(error instanceof NoPlainValue)) throw error;
-      throw wrongFile(this.#origin.name, [{ line: 1, problem: error.said, remedy: error.remedy }]);
+      throw invalidFile(this.#origin.name, [{ line: 1, problem: error.said, remedy: error.remedy }]);
     }
   }
 
-  #cluster(
+  /** Returns the spec of one cluster, or records its problems and returns an empty list. `prefix` is the cluster's path in the file. */
+  #readCluster(
     written: Record<string, unknown>,
     { defaults, preset }: { defaults: Record<string, unknown>; preset?: PresetName | undefined },
     prefix: Path,
@@ -199,17 +200,15 @@ class FleetReader {
     const read = readWrittenSpec(fileSpecSchema, merged, { directory: this.#origin.directory, isNew: true });
     if (read.spec !== undefined) return [resolveSpec(read.spec, this.#origin.directory)];
     this.#addIssues(read.issues, prefix, { written, defaults });
+    // Despite its name, `schedules` has every mistake that was found outside the schema, such as a value that cannot be parsed.
     for (const { path: at, message } of read.schedules) {
       const path = this.#whereWritten(at, prefix, { written, defaults });
-      this.#add(path, withClusterName(written, withPath(at.join('.'), message)), CORRECT);
+      this.#add(path, withClusterName(written, withPath(at.join('.'), message)), DEFAULT_REMEDY);
     }
     return [];
   }
 
-  /**
-   * Reports duplicate cluster names. A cluster's name determines where its backups are stored, so two clusters with the same name would
-   * destroy each other's backups.
-   */
+  /** Reports duplicate cluster names. Two such clusters would share a repository, and destroy each other's backups. */
   #addDuplicateNames(written: readonly Record<string, unknown>[]): void {
     const names = written.map(({ name }) => name);
     for (const [index, name] of names.entries()) {
@@ -230,6 +229,7 @@ class FleetReader {
     }
   }
 
+  /** Records the issues of a schema. `merged` is given for a cluster, whose values may come from its own entry or from `defaults`. */
   #addIssues(
     issues: readonly z.core.$ZodIssue[],
     prefix: Path,
@@ -249,7 +249,7 @@ class FleetReader {
             en: `${at === '' ? 'the file' : at}: ${issue.message}`,
             zh: `${at === '' ? '文件' : at}：${issueText(issue).zh}`,
           };
-      const remedy = missing ? { en: `Add it: ${at}: ...`, zh: `请添加：${at}: ...` } : remedyOf(issue);
+      const remedy = missing ? { en: `Add it: ${at}: ...`, zh: `请添加：${at}: ...` } : chooseRemedy(issue);
       this.#add(path, withClusterName(merged?.written, problem), remedy);
     }
   }
@@ -275,8 +275,12 @@ class FleetReader {
   #add(path: Path, problem: LocalizedText, remedy: LocalizedText): void {
     const found = { line: this.#lineOf(path), problem, remedy };
     const inDefaults = path[0] === 'defaults';
-    const key = (text: LocalizedText): string => text.en.replace(/^(the cluster .+?|a cluster): /, '');
-    if (inDefaults && this.#problems.some((one) => one.line === found.line && key(one.problem) === key(problem))) {
+    // Removes the prefix that `withClusterName` has added.
+    const withoutName = (text: LocalizedText): string => text.en.replace(/^(the cluster .+?|a cluster): /, '');
+    if (
+      inDefaults &&
+      this.#problems.some((one) => one.line === found.line && withoutName(one.problem) === withoutName(problem))
+    ) {
       return;
     }
     this.#problems.push(found);
@@ -323,8 +327,8 @@ function extractClusters(value: unknown): FleetFile {
   return { version: 1, clusters: readable ? clusters : [], defaults: isPlain(defaults) ? defaults : {} };
 }
 
-/** Suggests quotes where YAML has converted unquoted text that looks like a number or a boolean. */
-function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
+/** Suggests brackets for a missing list, and quotes where YAML has converted unquoted text to a number or a boolean. */
+function chooseRemedy({ code, message }: z.core.$ZodIssue): LocalizedText {
   if (code === 'invalid_type') {
     if (message.endsWith('expected array, received string')) {
       return { en: 'Write the value as a list: [...].', zh: '请写成列表：[...]。' };
@@ -333,11 +337,11 @@ function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
       return { en: 'Write the value in quotes.', zh: '请加上引号。' };
     }
   }
-  return CORRECT;
+  return DEFAULT_REMEDY;
 }
 
-function withPath(origin: string, message: LocalizedText): LocalizedText {
-  return { en: `${origin}: ${message.en}`, zh: `${origin}：${message.zh}` };
+function withPath(path: string, message: LocalizedText): LocalizedText {
+  return { en: `${path}: ${message.en}`, zh: `${path}：${message.zh}` };
 }
 
 function withClusterName(written: Record<string, unknown> | undefined, { en, zh }: LocalizedText): LocalizedText {

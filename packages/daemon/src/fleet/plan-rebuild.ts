@@ -18,10 +18,7 @@ import { readSpecs } from './read-specs.ts';
 import { sharedEndpoints } from './cluster-warnings.ts';
 
 export interface RebuildOptions extends NatsOptions, OpsOptions {
-  /**
-   * `--this-store`: future backups go to the store from which the clusters' configurations are read, instead of the store that those
-   * configurations name.
-   */
+  /** `--this-store`: future backups go to the store from which the configurations are read, not to the store that they name. */
   thisStore: boolean;
   dryRun: boolean;
   /** The number of replicas for new streams. The default is the fleet's current number of replicas. */
@@ -93,14 +90,16 @@ function planStep(
       zh: `它配置为备份到 ${describeStoreSpec(spec.store)}，而非找到其配置的存储；参见 --this-store`,
     });
   }
+  // `managedBy: 'operator'` marks every cluster that does not come from a fleet file.
   const rebuilt: ClusterSpec = { ...(options.thisStore ? storingIn(spec, location) : spec), managedBy: 'operator' };
   return { cluster, action: 'add', spec: rebuilt, ...(specAt === undefined ? {} : { specAt }), warnings };
 }
 
+/** Creates the streams and buckets that all clusters share: first in the account OPS if it has a login, and then in that of `bus`. */
 async function createStreams(bus: Bus, options: RebuildOptions): Promise<void> {
   const opsLogin = opsOptions(options);
-  const isPrepared = await hasStream(bus, `KV_${CLUSTERS_BUCKET}`);
-  const replicas = options.replicas ?? (isPrepared ? await readReplicas(bus) : undefined);
+  const hasClustersBucket = await hasStream(bus, `KV_${CLUSTERS_BUCKET}`);
+  const replicas = options.replicas ?? (hasClustersBucket ? await readReplicas(bus) : undefined);
   if (opsLogin !== undefined) {
     const access = natsAccess(requestOptions(options));
     if (access !== undefined) {
@@ -109,10 +108,11 @@ async function createStreams(bus: Bus, options: RebuildOptions): Promise<void> {
         name: 'etcd-ops fleet',
         inboxPrefix: inboxPrefix('operator-ops'),
       });
+      // Streams that already exist in OPS keep their number of replicas.
       await ensureTopology(ops, { part: 'ops', replicas: (await hasStream(ops, TASKS_STREAM)) ? undefined : replicas });
     }
   }
-  if (isPrepared) return;
+  if (hasClustersBucket) return;
   await ensureTopology(bus, { part: opsLogin === undefined ? 'all' : 'core', replicas });
 }
 

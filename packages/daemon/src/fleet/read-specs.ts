@@ -21,10 +21,7 @@ export interface StoredSpec {
 /** A registered cluster. If this version cannot read a spec that another version wrote, only the cluster's name is known. */
 export type ListedSpec = Pick<StoredSpec, 'name'> & Partial<StoredSpec> & { problem?: string };
 
-/**
- * Returns all backed-up clusters, sorted by name.
- * @throws EtcdOpsError of the bus.
- */
+/** Returns all registered clusters, sorted by name. */
 export async function readSpecs(bus: Bus): Promise<ListedSpec[]> {
   const documents = clusterSpecs(bus);
   const read = async (key: string): Promise<ListedSpec[]> => {
@@ -40,10 +37,7 @@ export async function readSpecs(bus: Bus): Promise<ListedSpec[]> {
   return found.toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-/**
- * Reads the spec of one cluster from NATS.
- * @throws EtcdOpsError CONFIG_INVALID when there is no such cluster; BUS_MESSAGE_INVALID when it cannot be read.
- */
+/** Reads one cluster's spec from NATS. Throws CONFIG_INVALID if there is none, and BUS_MESSAGE_INVALID if it cannot be read. */
 export async function readFleetSpec(bus: Bus, name: string): Promise<StoredSpec> {
   const stored = await clusterSpecs(bus).get(clusterKey(name));
   if (stored !== undefined) return toStoredSpec(stored);

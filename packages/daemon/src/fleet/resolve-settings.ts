@@ -19,6 +19,7 @@ export function resolveSettings<T extends Partial<FleetFile>>(settings: T, direc
 type Nats = NonNullable<FleetFile['nats']>;
 
 function resolveNats(nats: Nats, absolute: (path: string) => string): Nats {
+  // Every setting other than `url` and `user` is a path.
   const { url, user, ...files } = nats;
   const resolved = Object.entries(files).map(([name, path]) => [name, absolute(path)]);
   return { url, ...(user === undefined ? {} : { user }), ...Object.fromEntries(resolved) } as Nats;
@@ -28,6 +29,7 @@ function resolveNats(nats: Nats, absolute: (path: string) => string): Nats {
 function resolveNotifications(notifications: Notifications, absolute: (path: string) => string): Notifications {
   const { webhook, command, heartbeat } = notifications;
   const { urlFile, headersFile, secretFile } = webhook ?? {};
+  // The first word of the command is the program.
   const [program = '', ...args] = command ?? [];
   return {
     ...notifications,

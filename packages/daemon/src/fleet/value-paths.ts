@@ -1,6 +1,6 @@
 export type Path = readonly PropertyKey[];
 
-/** Returns the value with `map` applied to each string in it. */
+/** Returns the value with `map` applied to each string in it. `path` is the position of `value`, and is empty for the root. */
 export function mapTexts(value: unknown, path: Path, map: (text: string, path: Path) => unknown): unknown {
   if (typeof value === 'string') return map(value, path);
   if (Array.isArray(value)) return value.map((one, index) => mapTexts(one, [...path, index], map));
@@ -20,9 +20,10 @@ export function valueAt(value: unknown, path: Path): unknown {
 }
 
 /** Returns a copy of `value` in which the value at an existing path is replaced. */
-export function withValueAt(value: unknown, [key, ...rest]: Path, inner: unknown): unknown {
-  if (key === undefined) return inner;
-  if (Array.isArray(value)) return value.map((one, index) => (index === key ? withValueAt(one, rest, inner) : one));
+export function withValueAt(value: unknown, [key, ...rest]: Path, replacement: unknown): unknown {
+  if (key === undefined) return replacement;
+  if (Array.isArray(value))
+    return value.map((one, index) => (index === key ? withValueAt(one, rest, replacement) : one));
   const fields = value as Record<PropertyKey, unknown>;
-  return { ...fields, [key]: withValueAt(fields[key], rest, inner) };
+  return { ...fields, [key]: withValueAt(fields[key], rest, replacement) };
 }

@@ -32,6 +32,7 @@ export function withLocations(written: unknown, directory: string): { value: unk
   return { value, faults };
 }
 
+/** Splits a written location into the fields of a store, and rejects it if it contradicts the store's other `settings`. */
 function parseStoreLocation(
   written: string,
   settings: Record<string, unknown>,
@@ -43,6 +44,7 @@ function parseStoreLocation(
   if (givenProvider !== undefined && knownProvider === undefined) return { bucket: written };
   const text = readValue(written, 'word');
   const { provider, bucket, folder, account, endpoint, mistakenFor } = parseLocation(text, knownProvider, directory);
+  // A plain name together with remote settings was probably meant as a bucket, and not as a folder.
   const intended = knownProvider === undefined ? intendedBucket(text, settings) : undefined;
   if (intended !== undefined) {
     throw new ValueError({

@@ -35,8 +35,8 @@ export function readWrittenSpec(
 ): ReadSpec {
   const locations = withLocations(written, directory);
   // Validate the name only if the cluster is new. An existing cluster keeps its name, even one that this version would reject.
-  const { value, faults: others } = coerceSettings(schema, locations.value, isNew ? { name: parseName } : {});
-  const faults = [...locations.faults, ...others];
+  const { value, faults: valueFaults } = coerceSettings(schema, locations.value, isNew ? { name: parseName } : {});
+  const faults = [...locations.faults, ...valueFaults];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
   // If a store's location is invalid, no provider can be derived from it. Do not report the missing provider as a second error.
@@ -44,6 +44,7 @@ export function readWrittenSpec(
   const reported = new Set([...faults.map(({ path }) => path), ...providers].map((path) => path.join('.')));
   const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));
   const { issues, schedules } = read.spec === undefined ? read : { issues: [], schedules: [] };
+  // The field `schedules` carries every mistake that was found outside the schema.
   return { issues: issues.filter(isUnreported), schedules: [...faults, ...schedules.filter(isUnreported)] };
 }
 
@@ -71,7 +72,8 @@ export function coerceSettings(
   parsers: Readonly<Record<string, (text: string) => unknown>> = {},
 ): CoercedSettings {
   const faults: SpecFault[] = [];
-  const attempt = (path: Path, text: string, parse: (text: string) => unknown): unknown => {
+  // A text that cannot be parsed is recorded as a fault, and stays as it is.
+  const tryParse = (path: Path, text: string, parse: (text: string) => unknown): unknown => {
     try {
       return parse(text);
     } catch (error) {
@@ -80,27 +82,30 @@ export function coerceSettings(
       return text;
     }
   };
+  // First clean up the strings, and parse the names, paths and endpoints.
   let value = mapTexts(written, [], (text, path) => {
     const at = path.join('.');
     if (VERBATIM.test(at)) return text;
     const plain = readValue(text, 'word');
     const parse = parsers[at] ?? (PATH_FIELDS.test(at) ? parsePath : undefined);
-    return parse === undefined || plain === '' ? plain : attempt(path, plain, parse);
+    return parse === undefined || plain === '' ? plain : tryParse(path, plain, parse);
   });
-  value = withEndpoints(value, attempt);
+  value = withEndpoints(value, tryParse);
+  // Then let the schema find each string that should have another type, and convert it.
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const { error } = schema.safeParse(value);
-    const wrong = (error?.issues ?? []).filter(({ path }) => typeof valueAt(value, path) === 'string');
+    const mistyped = (error?.issues ?? []).filter(({ path }) => typeof valueAt(value, path) === 'string');
     const before = value;
-    for (const issue of wrong) {
+    for (const issue of mistyped) {
       const text = valueAt(value, issue.path) as string;
-      const typed = attempt(issue.path, text, (given) => typedValue(issue, readValue(given, 'ascii')));
+      const typed = tryParse(issue.path, text, (given) => typedValue(issue, readValue(given, 'ascii')));
       if (typed !== undefined && typed !== text) value = withValueAt(value, issue.path, typed);
     }
     if (value === before) break;
   }
   return {
     value,
+    // A text may fail in several rounds, so keep only the first fault of each path.
     faults: faults.filter((one, index) => faults.findIndex((other) => hasSamePath(one, other)) === index),
   };
 }
@@ -112,14 +117,14 @@ function hasSamePath(one: SpecFault, other: SpecFault): boolean {
 /** Accepts the endpoints either as one string or as a list. */
 function withEndpoints(
   value: unknown,
-  attempt: (path: Path, text: string, parse: (text: string) => unknown) => unknown,
+  tryParse: (path: Path, text: string, parse: (text: string) => unknown) => unknown,
 ): unknown {
   const written = valueAt(value, ['endpoints']);
   const parse = (text: string): unknown => parseEndpoints(readValue(text, 'ascii'));
-  if (typeof written === 'string') return withValueAt(value, ['endpoints'], attempt(['endpoints'], written, parse));
+  if (typeof written === 'string') return withValueAt(value, ['endpoints'], tryParse(['endpoints'], written, parse));
   if (!Array.isArray(written)) return value;
   const endpoints = written.flatMap((one: unknown, index) =>
-    typeof one === 'string' ? attempt(['endpoints', index], one, parse) : one,
+    typeof one === 'string' ? tryParse(['endpoints', index], one, parse) : one,
   );
   return withValueAt(value, ['endpoints'], endpoints);
 }
@@ -147,6 +152,7 @@ function typedValue(issue: z.core.$ZodIssue, text: string): unknown {
 
 /** Parses a count, a duration or a size, according to the unit in the field's name. */
 function parseByFieldUnit(key: string, text: string): number {
+  // A plain number is already in the unit of the field.
   if (/^\d+$/.test(text)) return parseCount(text);
   if (/Ms$|^windowsMs$/.test(key)) return parseDuration(text);
   return /bytes/i.test(key) ? parseBytes(text) : parseCount(text);

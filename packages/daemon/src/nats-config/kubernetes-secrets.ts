@@ -12,10 +12,7 @@ import {
 } from '@kubernetes/client-node';
 import type { NatsSecrets, WantedSecret } from './nats-secrets.ts';
 
-/**
- * The maximum number of attempts to read or store a secret. A few are enough: a conflict means that another process has stored the secret,
- * so the next read finds it.
- */
+/** A few attempts are enough, because a conflict means that another process has stored the secret, so the next read finds it. */
 const ATTEMPTS_MAX = 3;
 /** The address that the Kubernetes client uses if it finds no configuration (`loadFromDefault`). */
 const NO_CONFIGURATION = 'http://localhost:8080';
@@ -36,7 +33,8 @@ export function secretsInKubernetes(namespace: string): NatsSecrets {
         try {
           return await readOrStore(api, { namespace, name: nameOf(wanted.owner) }, wanted);
         } catch (error) {
-          if (statusOf(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(locationOf(wanted.owner), error);
+          // Only a conflict (409) is retried.
+          if (httpStatus(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(locationOf(wanted.owner), error);
         }
       }
     },
@@ -86,13 +84,13 @@ async function readOrStore(
   { name, create, rotate }: WantedSecret,
 ): Promise<string> {
   const existing = await api.readNamespacedSecret(location).catch((error: unknown) => {
-    if (statusOf(error) === 404) return undefined;
+    if (httpStatus(error) === 404) return undefined;
     throw error;
   });
-  const found = Buffer.from(existing?.data?.[name] ?? '', 'base64')
+  const storedSecret = Buffer.from(existing?.data?.[name] ?? '', 'base64')
     .toString()
     .trim();
-  if (found !== '' && !rotate) return found;
+  if (storedSecret !== '' && !rotate) return storedSecret;
   const secret = create();
   const resourceVersion = existing?.metadata?.resourceVersion;
   const body: V1Secret = {
@@ -106,13 +104,14 @@ async function readOrStore(
     data: { [name]: Buffer.from(`${secret}\n`).toString('base64') },
   };
   await api.patchNamespacedSecret(
+    // An existing Secret is overwritten by force. Its `resourceVersion` in the body still turns a concurrent write into a conflict.
     { ...location, body, fieldManager: `etcd-ops-${randomUUID()}`, force: existing !== undefined },
     setHeaderOptions('Content-Type', PatchStrategy.ServerSideApply),
   );
   return secret;
 }
 
-function statusOf(error: unknown): number | undefined {
+function httpStatus(error: unknown): number | undefined {
   return error instanceof ApiException ? error.code : undefined;
 }
 
@@ -121,7 +120,7 @@ function failed(location: string, error: unknown): EtcdOpsError {
   const cause = error instanceof ApiException ? new Error(reasonOf(error.body) ?? `HTTP ${error.code}`) : error;
   return new EtcdOpsError('NATS_SECRETS_FAILED', {
     message: `Cannot read or create the ${location}`,
-    facts: { place: location, status: statusOf(error) },
+    facts: { place: location, status: httpStatus(error) },
     cause,
   });
 }

@@ -18,10 +18,7 @@ export interface NatsSecrets {
   keep(wanted: WantedSecret): Promise<string>;
   /** Returns the secret's folder or Kubernetes Secret, for messages. */
   locationOf(owner: string): string;
-  /**
-   * If `keep` failed only because the volume or RBAC rule for this NATS user is missing, returns an explanation. Returns undefined for
-   * other errors.
-   */
+  /** Explains an error of `keep` if its only cause is a missing volume or RBAC rule for this NATS user. Otherwise returns undefined. */
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }
 
@@ -32,7 +29,7 @@ export function secretsInFolder(directory: string): NatsSecrets {
     locationOf,
     async keep({ owner, name, create, rotate }) {
       const path = join(locationOf(owner), name);
-      const found = rotate ? undefined : await readIfThere(path);
+      const found = rotate ? undefined : await readSecretFile(path);
       if (found !== undefined) return found;
       const secret = create();
       await replaceFile(path, `${secret}\n`, 0o600);
@@ -51,7 +48,8 @@ export function secretsInFolder(directory: string): NatsSecrets {
   };
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
+/** Returns undefined if the file is missing or empty. */
+async function readSecretFile(path: string): Promise<string | undefined> {
   try {
     const text = (await readFile(path, 'utf8')).trim();
     return text === '' ? undefined : text;
@@ -66,6 +64,7 @@ export async function replaceFile(path: string, text: string, mode: number): Pro
   const temporary = `${path}.part`;
   try {
     await makeDirectories(dirname(path), 0o700);
+    // `mode` applies only to a new file, so remove any leftover of an earlier run.
     await rm(temporary, { force: true });
     await writeFile(temporary, text, { mode, flag: 'wx' });
     await rename(temporary, path);

@@ -54,7 +54,7 @@ export async function writeNatsConfig(
 ): Promise<{ servers: number; users: number }> {
   const { dir, auth, rotate = [] } = options;
   const nodes = (options.node ?? ['nats=127.0.0.1']).map(parseNode);
-  const tls = tlsOf(options);
+  const tls = readTlsOptions(options);
   const unknown = rotate.filter((name) => ROLES.every((role) => role.name !== name));
   if (unknown.length > 0) {
     throw new EtcdOpsError('USAGE', {
@@ -78,8 +78,9 @@ export async function writeNatsConfig(
     }
   }
   const hasRoutePassword = options.routePassword === true && nodes.length > 1;
+  const rotatesRoutePassword = false;
   const routes = {
-    password: hasRoutePassword ? await keepPassword(secrets, ROUTES_OWNER, false) : undefined,
+    password: hasRoutePassword ? await keepPassword(secrets, ROUTES_OWNER, rotatesRoutePassword) : undefined,
     hasPool: options.routePool ?? true,
   };
   const accounts = renderAccounts({ credentialOf: (role) => credentials.get(role), comment: COMMENT });
@@ -94,7 +95,7 @@ export async function writeNatsConfig(
       storeBytesMax: options.maxFileStore,
       accountsFile: 'accounts.conf',
       ...(tls === undefined ? {} : { tls: { ...withNodeName(tls, node.name), verifyClients: options.verifyClients } }),
-      ...(nodes.length === 1 ? {} : { cluster: { ...clusterOf(node.name, nodes, tls), ...routes } }),
+      ...(nodes.length === 1 ? {} : { cluster: { ...clusterSettings(node.name, nodes, tls), ...routes } }),
     });
     const file = nodes.length === 1 ? 'nats-server.conf' : `${node.name}.conf`;
     await replaceFile(join(dir, file), server, hasRoutePassword ? 0o600 : 0o644);
@@ -119,7 +120,7 @@ function parseNode(text: string): Node {
   });
 }
 
-function clusterOf(name: string, nodes: readonly Node[], tls: TlsFiles | undefined) {
+function clusterSettings(name: string, nodes: readonly Node[], tls: TlsFiles | undefined) {
   const scheme = tls === undefined ? 'nats-route' : 'tls';
   return {
     listen: `0.0.0.0:${CLUSTER_PORT}`,
@@ -128,7 +129,7 @@ function clusterOf(name: string, nodes: readonly Node[], tls: TlsFiles | undefin
   };
 }
 
-function tlsOf({ tlsCa, tlsCert, tlsKey, verifyClients }: NatsConfigOptions): TlsFiles | undefined {
+function readTlsOptions({ tlsCa, tlsCert, tlsKey, verifyClients }: NatsConfigOptions): TlsFiles | undefined {
   if (tlsCa !== undefined && tlsCert !== undefined && tlsKey !== undefined) {
     return { caFile: tlsCa, certFile: tlsCert, keyFile: tlsKey };
   }
@@ -174,6 +175,7 @@ async function credentialOf(
   { auth, rotate: rotated = [] }: NatsConfigOptions,
 ): Promise<Credential> {
   const rotate = rotated.includes(owner);
+  // The password is quoted, because it is written into the NATS configuration as it is.
   if (auth === 'password') return { password: JSON.stringify(await keepPassword(secrets, owner, rotate)) };
   const seed = await secrets.keep({ owner, name: 'user.nk', create: () => createUserKey().seed, rotate });
   try {

@@ -17,6 +17,7 @@ const POLL_MS = 50;
  */
 const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
+/** How long to wait beyond the cluster's snapshot timeout. */
 const GRACE_MS = 60_000;
 /**
  * A snapshot fails with CLUSTER_FORKED if etcd's history no longer continues the backups, for example after a restore. The watcher then
@@ -42,6 +43,7 @@ export interface FullTasks {
 }
 
 interface AwaitFullOptions {
+  /** The revision that the snapshot must include. If it is undefined, any new snapshot is accepted. */
   cluster: ClusterSpec;
   head: number | undefined;
   signal: AbortSignal;
@@ -58,7 +60,7 @@ export async function awaitFull(
   { ask, newest, newestUnlessBusy, readAttempt }: FullTasks,
   { cluster, head, signal, onFailedAttempt, clock = systemClock }: AwaitFullOptions,
 ): Promise<LastDone> {
-  const before = await newest();
+  const previousTask = await newest();
   const startedMs = monotonicMs(clock);
   const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
   let accepted = false;
@@ -71,11 +73,10 @@ export async function awaitFull(
       throw new EtcdOpsError('CANCELLED', { message: 'Stopped waiting for the full snapshot', cause: error });
     });
     const done = await newestUnlessBusy();
-    if (done !== undefined && done.taskId !== before?.taskId) {
-      if (done.ok && reaches(done, head, cluster)) return done;
+    if (done !== undefined && done.taskId !== previousTask?.taskId) {
+      if (done.ok && includesHead(done, head, cluster)) return done;
       const failure = done.ok ? undefined : asFailure(cluster.name, readFailureFields(done.summary));
-      // Keep waiting if the snapshot failed because etcd's history has diverged from the backups. The watcher detects the divergence too.
-      // It then begins a new timeline, and requests a full snapshot for it.
+      // Keep waiting after a fork, because the watcher detects it too, begins a new timeline and requests a full snapshot.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this function requests the snapshot itself, at most `FORKS_MAX` times.
         const failedMs = forkSeenMs.get(done.taskId) ?? monotonicMs(clock);
@@ -90,11 +91,12 @@ export async function awaitFull(
         throw failure;
       }
     }
+    // The task has not finished. An attempt that waits for the store is reported once the outage has lasted too long.
     const isLate = monotonicMs(clock) > deadline;
     const { failure, waitingFor } = (await readAttempt()) ?? {};
     if (failure !== undefined) {
-      const isLong = isLate || monotonicMs(clock) - startedMs > OUTAGE_MS_MAX;
-      if (isLong && waitingFor?.reason === 'store') throw asFailure(cluster.name, failure);
+      const hasWaitedTooLong = isLate || monotonicMs(clock) - startedMs > OUTAGE_MS_MAX;
+      if (hasWaitedTooLong && waitingFor?.reason === 'store') throw asFailure(cluster.name, failure);
       onFailedAttempt?.(failure);
     }
     if (isLate) {
@@ -113,7 +115,7 @@ function isFromRoutineSnapshot({ code, facts }: EtcdOpsError): boolean {
 }
 
 /** Returns whether the snapshot includes the revision `head`. With `allowStale`, a snapshot of any revision is accepted. */
-function reaches({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
+function includesHead({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
   const { revision = -1 } = readSummary('full', summary);
   return head === undefined || snapshots.allowStale === true || revision >= head;
 }

@@ -31,6 +31,7 @@ export async function backupFirst(
   options: BackupFirstOptions,
   signal: AbortSignal,
 ): Promise<TakenFull> {
+  // The names with underscores only remove fields from the spec.
   const { allowStale: _, ...snapshots } = given.snapshots;
   const { endpoints, allowStale: isStale = false, isWithoutUser = false } = wanted;
   const { auth: __, maintenanceAuth: ___, ...withoutUser } = given;
@@ -42,12 +43,12 @@ export async function backupFirst(
   };
   const { progress } = options;
   try {
-    // The background services cannot take a full snapshot of a cluster without quorum, so this process takes a stale snapshot itself.
     const { stateDir } = options;
+    // A fleet's services can neither take a stale snapshot nor be limited to certain members, so those snapshots are taken on this host.
     const healthyEndpoints = isStale ? undefined : endpoints;
     if (options.nats !== undefined && !isStale && healthyEndpoints === undefined) {
       await using bus = await connectRequests(options);
-      const full = fullOf({ summary: await takeFull(bus, cluster, { progress, signal }) }, cluster);
+      const full = describeFull({ summary: await takeFull(bus, cluster, { progress, signal }) }, cluster);
       const captured = await storedByServices(bus, cluster, full.revision, signal);
       return { ...full, captured };
     }
@@ -55,7 +56,7 @@ export async function backupFirst(
     const logger = createLogger({ level: 'silent', name: 'etcd-ops' });
     const once: OnceOptions = { stateDir, progress, signal, cluster, nats: undefined, logger };
     try {
-      const full = fullOf(await takeFullHere(once, healthyEndpoints), cluster);
+      const full = describeFull(await takeFullHere(once, healthyEndpoints), cluster);
       return { ...full, captured: await capturedHere(cluster, full.revision, once) };
     } catch (thrown) {
       const error = firstFailure(thrown);
@@ -76,6 +77,7 @@ export async function backupFirst(
 export async function takeFullHere(once: OnceOptions, healthyEndpoints?: readonly string[]): Promise<LastDone> {
   const { cluster, stateDir } = once;
   const isLeftToDaemon = healthyEndpoints === undefined && (await readConnectionFile(stateDir)) !== undefined;
+  // `runOnce` passes the request to a daemon that runs on this host, which the connection file shows.
   if (isLeftToDaemon || cluster.snapshots.allowStale === true) return await runOnce(once);
   if (await isWrittenByOther(once)) return await runAsGuest(withEndpoints(once, healthyEndpoints));
   return await (healthyEndpoints === undefined ? runOnce(once) : runOnceFrom(healthyEndpoints, once));
@@ -86,6 +88,7 @@ async function isWrittenByOther({
   signal,
 }: OnceOptions): Promise<boolean> {
   await using store = await openStore(storeSpec);
+  // The empty writer ID matches no record, so every active writer counts as another one.
   return (await otherWriters(store, { cluster, writer: '', nowMs: Date.now(), signal })).length > 0;
 }
 
@@ -97,7 +100,7 @@ async function keepLocally(once: OnceOptions, { onKeptLocally }: BackupFirstOpti
   const bucket = resolve(once.stateDir, 'safety-backups');
   const snapshots = { ...once.cluster.snapshots, deltaPeriodMs: 0 };
   const cluster: ClusterSpec = { ...once.cluster, store: { provider: 'Local', bucket }, snapshots };
-  const full = fullOf(await runAsGuest({ ...once, cluster }), cluster);
+  const full = describeFull(await runAsGuest({ ...once, cluster }), cluster);
   onKeptLocally?.(bucket);
   return { ...full, captured: await capturedInStore(once.cluster) };
 }
@@ -106,12 +109,13 @@ function withEndpoints(once: OnceOptions, endpoints: readonly string[] = once.cl
   return { ...once, cluster: { ...once.cluster, endpoints: [...endpoints] } };
 }
 
-function fullOf({ summary }: Pick<LastDone, 'summary'>, { store }: ClusterSpec): Omit<TakenFull, 'captured'> {
+function describeFull({ summary }: Pick<LastDone, 'summary'>, { store }: ClusterSpec): Omit<TakenFull, 'captured'> {
   const full = readSummary('full', summary);
   const key = String(full.key);
   return { key, revision: full.revision ?? NaN, location: objectLocation(store, key) };
 }
 
+/** Returns the last revision that is backed up in deltas. It asks the daemon on this host if there is one, and else reads the store. */
 async function capturedHere(
   cluster: ClusterSpec,
   revision: number,

@@ -70,6 +70,7 @@ export async function runOnce(options: OnceOptions): Promise<LastDone> {
   const { cluster, nats, stateDir } = options;
   const head = await readHead(cluster, options.signal);
   const isStaleAllowed = cluster.snapshots.allowStale === true;
+  // A daemon is using the state directory, so the stale snapshot gets a temporary one.
   if (isStaleAllowed && nats === undefined && (await readConnectionFile(stateDir)) !== undefined) {
     const ownDir = join(stateDir, 'once');
     try {
@@ -78,8 +79,10 @@ export async function runOnce(options: OnceOptions): Promise<LastDone> {
       await rm(ownDir, { recursive: true, force: true });
     }
   }
+  // `head` is undefined if the cluster has no quorum. Changes cannot be captured then.
   const services = head !== undefined && cluster.snapshots.deltaPeriodMs > 0 ? 'capture' : 'full';
   const daemonOrAddress = await startOrFind(options, services);
+  // Only the connection file of a running daemon has a token.
   return 'token' in daemonOrAddress
     ? await askDaemon(daemonOrAddress, head, options)
     : await runInProcess(daemonOrAddress, head, services, options);
@@ -106,13 +109,13 @@ async function startOrFind(options: OnceOptions, services: ServiceSet): Promise<
   const deadline = performance.now() + START_GRACE_MS;
   for (;;) {
     const running = nats === undefined ? await readConnectionFile(stateDir) : undefined;
+    // Another `snapshot --once` takes no requests.
     if (running?.once === true) throw backupRunning(stateDir, running);
     if (running !== undefined) return running;
     try {
       return await startServices(options, services);
     } catch (error) {
-      // Retry if another process locked the state directory first, but has not yet written the address of its NATS server to that
-      // directory.
+      // Retry if another process has locked the state directory, but has not yet written its connection file there.
       if (!isEtcdOpsError(error, 'STATE_DIR_LOCKED') || performance.now() > deadline) throw error;
       await delay(POLL_MS, undefined, { signal }).catch(() => {
         throw error;
@@ -146,6 +149,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
         return (await askForFull(bus, cluster.name)).outcome;
       } catch (error) {
         const isStarting = performance.now() - startedMs < START_GRACE_MS;
+        // Any answer other than `accepted` makes `awaitFull` ask again.
         if (isEtcdOpsError(error, 'BUS_UNREACHABLE') && isStarting) return 'not served yet';
         throw error;
       }
@@ -167,27 +171,28 @@ async function runInProcess(
   const { bus } = daemon;
   using _ = followProgress(bus, cluster.name, options.progress);
   const work = async (): Promise<LastDone> => {
-    const isFirst = services === 'capture' && (await hasNoFull(cluster));
+    const isFirstBackup = services === 'capture' && (await hasNoFull(cluster));
     // Capture and upload the deltas before taking the full snapshot. Otherwise some revisions would be only in the full snapshot, and etcd
     // might compact them before the next run can capture them as deltas.
-    if (services === 'capture' && !isFirst && (await waitForCapture(bus, cluster.name, head!, options))) {
+    if (services === 'capture' && !isFirstBackup && (await waitForCapture(bus, cluster.name, head!, options))) {
       const reason = (await flushEvents(bus, cluster.name))?.reason;
       if (reason !== undefined) {
         logger.warn('delta-before-full-failed', { cluster: cluster.name, reason });
       }
     }
-    const done = await waitForFull(bus, head, options, askUnlessFirst(bus, cluster.name, isFirst));
+    const done = await waitForFull(bus, head, options, askUnlessFirst(bus, cluster.name, isFirstBackup));
     const { revision = 0 } = readSummary('full', done.summary);
     if (services === 'capture') await waitForCapture(bus, cluster.name, revision, options);
     return done;
   };
-  const ended = daemon.ended.then(() =>
+  const servicesEnded = daemon.ended.then(() =>
     Promise.reject(new Error('The services ended before the full snapshot was stored')),
   );
   let done: LastDone;
   try {
-    done = await Promise.race([work(), ended]);
+    done = await Promise.race([work(), servicesEnded]);
   } finally {
+    // An external NATS belongs to a fleet, whose lease must stay.
     if (services !== 'capture' && options.nats === undefined) await leaveRepository(bus, cluster, logger);
   }
   // Stopping the daemon uploads the changes that were captured.
@@ -199,11 +204,11 @@ async function runInProcess(
  * Returns a function that requests the snapshot. If the cluster has no backup yet, the watcher requests a snapshot itself. The returned
  * function then does nothing during a grace period, because a second request would create a duplicate.
  */
-function askUnlessFirst(bus: Bus, cluster: string, isFirst: boolean): () => Promise<string> {
+function askUnlessFirst(bus: Bus, cluster: string, isFirstBackup: boolean): () => Promise<string> {
   const startedMs = performance.now();
   return async () => {
-    if (isFirst && performance.now() - startedMs < FIRST_FULL_GRACE_MS) return 'left to the watcher';
-    return await askFull(bus, cluster);
+    if (isFirstBackup && performance.now() - startedMs < FIRST_FULL_GRACE_MS) return 'left to the watcher';
+    return await queueFullTask(bus, cluster);
   };
 }
 
@@ -212,10 +217,7 @@ async function hasNoFull(cluster: ClusterSpec): Promise<boolean> {
   return inventory.timelines.every(({ fulls }) => fulls.length === 0);
 }
 
-/**
- * Returns the cluster's current revision, or undefined if the cluster has no quorum and a stale snapshot is allowed.
- * @throws EtcdOpsError when the revision cannot be read.
- */
+/** Returns the cluster's current revision, or undefined if the cluster has no quorum and a stale snapshot is allowed. */
 async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
   const access = etcdAccess(cluster);
   // Also wait for the other endpoints: if they belong to two different clusters, the wrong cluster may respond first.
@@ -231,7 +233,7 @@ async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<numb
   }
 }
 
-async function askFull(bus: Bus, cluster: string): Promise<string> {
+async function queueFullTask(bus: Bus, cluster: string): Promise<string> {
   const createdAt = new Date().toISOString();
   return await dispatchTask(bus, {
     version: 1,
@@ -254,6 +256,7 @@ function waitForFull(
   const newest = async (): Promise<LastDone | undefined> =>
     (await lastDone(bus).get(lastDoneKey('full', cluster.name)))?.value;
   const readAttempt = async () => {
+    // A cluster has only one task for a full snapshot, so its key does not use the ID.
     const key = attemptKey({ kind: 'full', cluster: cluster.name, id: '' });
     return (await unlessBusy(bus, attempts(bus).get(key)))?.value;
   };
@@ -263,10 +266,7 @@ function waitForFull(
   );
 }
 
-/**
- * Waits until all changes up to `revision` are in the event stream, and returns false after a timeout. The next run then captures the
- * missing changes.
- */
+/** Waits until all changes up to `revision` are in the event stream, and returns false after a timeout. */
 async function waitForCapture(bus: Bus, cluster: string, revision: number, options: OnceOptions): Promise<boolean> {
   const signal = AbortSignal.any([options.signal, responseTimeout(CATCH_UP_TIMEOUT_MS)]);
   if (await isCaptured(bus, { cluster, revision }, signal)) return true;
@@ -300,11 +300,17 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
   if (backedUp === undefined) return;
   const [givenEndpoints, daemonEndpoints] = [given, backedUp].map(({ endpoints }) => endpoints.toSorted().join(', '));
   if (givenEndpoints === daemonEndpoints) return;
-  const heads = [await fetchHead(given, signal), await fetchHead(backedUp, signal), await fetchHead(given, signal)];
-  const [before, theirs, after] = heads;
-  if (before === undefined || theirs === undefined || after === undefined) return;
+  const heads = [
+    await tryReadHeader(given, signal),
+    await tryReadHeader(backedUp, signal),
+    await tryReadHeader(given, signal),
+  ];
+  const [before, ofDaemon, after] = heads;
+  if (before === undefined || ofDaemon === undefined || after === undefined) return;
   const isSameCluster =
-    before.clusterId === theirs.clusterId && before.revision <= theirs.revision && theirs.revision <= after.revision;
+    before.clusterId === ofDaemon.clusterId &&
+    before.revision <= ofDaemon.revision &&
+    ofDaemon.revision <= after.revision;
   if (isSameCluster) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
@@ -318,7 +324,7 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
   });
 }
 
-async function fetchHead(cluster: ClusterSpec, signal: AbortSignal): Promise<ResponseHeader | undefined> {
+async function tryReadHeader(cluster: ClusterSpec, signal: AbortSignal): Promise<ResponseHeader | undefined> {
   try {
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal });
     return (await etcd.chooseForWatch({ signal })).head;

@@ -21,26 +21,30 @@ export async function attendFences(
   options: Options,
   signal: AbortSignal,
 ): Promise<void> {
-  const dueMs = new Map<string, number>();
+  const reviewDueMs = new Map<string, number>();
+  /** The services that run for open disputes, by their state directory. */
   const displacedDaemons = new Map<string, Daemon>();
   /** The clusters whose fence file could not be read at the previous poll. */
   const unreadable = new Set<string>();
   const attendCluster = async (spec: ClusterSpec, unneeded: Map<string, Daemon>): Promise<void> => {
     const files = new FenceFiles(options.stateDir, spec);
     if ((await files.readFencing()) === undefined) return;
-    const isDue = monotonicMs() >= (dueMs.get(spec.name) ?? -Infinity);
-    if (isDue) dueMs.set(spec.name, monotonicMs() + REVIEW_PERIOD_MS);
-    if (isDue) await reviewCluster(spec, files, signal);
+    const isReviewDue = monotonicMs() >= (reviewDueMs.get(spec.name) ?? -Infinity);
+    if (isReviewDue) reviewDueMs.set(spec.name, monotonicMs() + REVIEW_PERIOD_MS);
+    if (isReviewDue) await reviewCluster(spec, files, signal);
+    // The file is read again, because the review may have changed or ended the fence.
     const disputedTimeline = (await files.readFencing())?.disputes;
+    // Each dispute has its own state directory, which is named after the fence file and the disputed timeline.
     const stateDir = files.fencePath.replace(/\.json$/, `-${disputedTimeline}`);
-    // `delete` returns true if the services for this dispute already run, and keeps them from being stopped.
-    if (disputedTimeline === undefined || unneeded.delete(stateDir) || !isDue) return;
+    // `delete` returns true if the services for this dispute already run, and keeps them running. A start is tried once per review.
+    if (disputedTimeline === undefined || unneeded.delete(stateDir) || !isReviewDue) return;
     await startDisplacedDaemon(spec, disputedTimeline, { ...options, stateDir }).then(
       (daemon) => displacedDaemons.set(stateDir, daemon),
       (error: unknown) => options.logger.error('repository-in-use', { cluster: spec.name, error }),
     );
   };
   const attend = async (): Promise<void> => {
+    // `attendCluster` removes the services that are still needed from this map. The others are stopped below.
     const unneeded = new Map(displacedDaemons);
     for (const spec of clusters()) {
       const error = await orError(() => attendCluster(spec, unneeded));
@@ -48,7 +52,7 @@ export async function attendFences(
       else {
         if (!unreadable.has(spec.name)) logUnreadableFence(options.logger, error);
         unreadable.add(spec.name);
-        // A dispute may still be open, and its state directory may have a backlog.
+        // Stop nothing in this round, because a dispute may still be open, and its state directory may have a backlog.
         unneeded.clear();
       }
     }

@@ -29,10 +29,7 @@ import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { DiskObserver } from './disk-observer.ts';
 
 export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {
-  /**
-   * The cluster, if the daemon was started with `etcd-ops snapshot` and so has only one. Other daemons may back it up to the same
-   * repository.
-   */
+  /** The only cluster of a daemon that was started with `etcd-ops snapshot`. Other daemons may back it up to the same repository. */
   cluster?: ClusterSpec;
   isStandby?: boolean;
   /** Supplies the flags for the commands that alerts suggest, so that those commands reach the right cluster. */
@@ -65,20 +62,24 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #standby: StandbyObserver | undefined;
   readonly #stop = new AbortController();
   readonly #abortStore = new AbortController();
-  readonly #running: Promise<void> | undefined;
-  readonly #chores: Promise<unknown>;
+  /** Undefined with an external NATS, where this process sends no alerts. */
+  readonly #alertLoop: Promise<void> | undefined;
+  readonly #fenceAndStandbyLoops: Promise<unknown>;
   readonly #memberPolls = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
   readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
   #daemon: Daemon | undefined;
+  /** Marks the delays that are normal while a newly started daemon waits until it may write. It changes nothing without a daemon. */
   #markExpected = (observation: Observation): Observation => observation;
+  /** The error with which the daemon failed, for the final alert. */
   #failure: unknown;
 
   constructor(options: DaemonMonitorOptions) {
     const { cluster, isStandby = false, stateDir, notifications: settings, logger, reach, nats } = options;
     this.#options = options;
     const store = (): Promise<ObjectStore> => this.#openStore();
-    const isShared = cluster !== undefined && (isStandby || cluster.store.provider !== 'Local');
+    // Other hosts may send alerts for this cluster too, so the log of sent alerts is also kept in the repository.
+    const sharesAlertLog = cluster !== undefined && (isStandby || cluster.store.provider !== 'Local');
     if (cluster !== undefined) {
       const writers = new WriterPoll(cluster.name, store, systemClock);
       this.shared = { writers, fenceFiles: new FenceFiles(stateDir, cluster) };
@@ -87,9 +88,10 @@ export class DaemonMonitor implements AsyncDisposable {
     }
     this.#disk = new DiskObserver(stateDir, cluster);
     const notificationLog = new NotificationLog({
-      shared: isShared ? this.#hostProblems?.unlessReporting(repositoryLog(cluster, store)) : undefined,
+      shared: sharesAlertLog ? this.#hostProblems?.unlessReporting(repositoryLog(cluster, store)) : undefined,
       file: join(stateDir, 'notices.json'),
     });
+    // Without a running daemon, this host sends alerts if it stands in for the active daemon, or has a problem or an alert of its own.
     const sendsAsStandby = (): boolean =>
       this.#standby?.isActiveSender === true ||
       this.#hostProblems?.isReporting === true ||
@@ -103,16 +105,15 @@ export class DaemonMonitor implements AsyncDisposable {
           this.#observe(confirm));
         return await this.#disk.addTo(this.#markExpected(observed), this.#stop.signal);
       },
-      // Identifies the role in which this host sends alerts: the running daemon, or 'standby'. It is undefined while this host sends no
-      // alerts.
+      // A new value shows that this host has just become the sender of alerts. It is undefined while this host sends none.
       term: () => this.#daemon ?? (sendsAsStandby() ? 'standby' : undefined),
       notificationLog,
       reach,
       logger,
       clock: systemClock,
     });
-    this.#running = nats === undefined ? this.#monitor.run(this.#stop.signal) : undefined;
-    this.#chores = Promise.allSettled([
+    this.#alertLoop = nats === undefined ? this.#monitor.run(this.#stop.signal) : undefined;
+    this.#fenceAndStandbyLoops = Promise.allSettled([
       attendFences(
         () => (cluster === undefined ? (this.#daemon?.specs() ?? []) : [cluster]),
         options,
@@ -143,7 +144,7 @@ export class DaemonMonitor implements AsyncDisposable {
 
   /** Starts a daemon as `startLastingDaemon` does, and observes it until it ends. */
   async startDaemon(options: DaemonOptions): Promise<Daemon> {
-    const monitoring: Monitoring = { reach: this.#options.reach, monitor: this.#running && this.#monitor };
+    const monitoring: Monitoring = { reach: this.#options.reach, monitor: this.#alertLoop && this.#monitor };
     const daemon = await startLastingDaemon({ ...options, monitoring }).catch((error: unknown) => {
       // Alert only on NATS and disk errors. Other startup errors are usage mistakes, such as starting a second daemon with the same state
       // directory.
@@ -166,9 +167,9 @@ export class DaemonMonitor implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     using _timer = setTimeout(() => this.#abortStore.abort(), STORE_WAIT_MS);
-    await this.#running;
-    await this.#chores;
-    if (this.#failure !== undefined && this.#running !== undefined) {
+    await this.#alertLoop;
+    await this.#fenceAndStandbyLoops;
+    if (this.#failure !== undefined && this.#alertLoop !== undefined) {
       // oxlint-disable-next-line etcd-ops/no-plain-timeout -- The daemon must exit before systemd's stop timeout.
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
       await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
@@ -186,6 +187,7 @@ export class DaemonMonitor implements AsyncDisposable {
     ));
   }
 
+  /** Observes the services, or the repository if no daemon runs. With `confirm`, cached states are first checked against the store. */
   async #observe(confirm?: true): Promise<Observation> {
     const daemon = this.#daemon;
     if (daemon === undefined) return (await this.#standby?.observe()) ?? partialObservation([]);
@@ -196,16 +198,20 @@ export class DaemonMonitor implements AsyncDisposable {
       nowMs: Date.now(),
       isAlone: true,
       confirm,
-      factsOf: async (line) => {
+      factsOf: async (reported) => {
         const report =
-          line.cluster === cluster?.name ? { ...line, failures: [...hostFailures, ...line.failures] } : line;
-        const spec = daemon.specOf(line.cluster);
-        this.#disk.noteDatabase(line.cluster, databaseBytes(line.capture?.etcd) ?? line.last['full']?.plainBytes);
-        // Poll the members directly in two cases: deltas are off, so the watcher does not poll them; or NATS rejects writes, so the
-        // watcher's reports cannot arrive.
-        const isUnwatched = spec?.snapshots.deltaPeriodMs === 0 || line.watcher === undefined || isDiskFull;
-        if (spec !== undefined && isUnwatched) return { report, members: this.#membersOf(spec) };
-        this.#memberPolls.delete(line.cluster);
+          reported.cluster === cluster?.name
+            ? { ...reported, failures: [...hostFailures, ...reported.failures] }
+            : reported;
+        const spec = daemon.specOf(reported.cluster);
+        this.#disk.noteDatabase(
+          reported.cluster,
+          databaseBytes(reported.capture?.etcd) ?? reported.last['full']?.plainBytes,
+        );
+        // Poll the members directly if no watcher does, or if the disk is full, because NATS then rejects the watcher's reports.
+        const isUnwatched = spec?.snapshots.deltaPeriodMs === 0 || reported.watcher === undefined || isDiskFull;
+        if (spec !== undefined && isUnwatched) return { report, members: this.#pollMembers(spec) };
+        this.#memberPolls.delete(reported.cluster);
         return { report };
       },
     });
@@ -214,9 +220,9 @@ export class DaemonMonitor implements AsyncDisposable {
     if (observed !== undefined && (await this.#hasLostItsCluster(daemon))) {
       return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { state: 'removed' } } }] };
     }
-    // NATS does not respond. Check etcd directly, so that an outage of etcd is still reported.
+    // NATS did not respond, or reported no cluster. Check etcd directly, so that an outage of etcd is still reported.
     const etcdFindings = daemon.specs().flatMap((spec) =>
-      judgeHealth({ members: this.#membersOf(spec) }, { nowMs: Date.now() }).map((problem) => ({
+      judgeHealth({ members: this.#pollMembers(spec) }, { nowMs: Date.now() }).map((problem) => ({
         cluster: spec.name,
         problem,
       })),
@@ -225,10 +231,7 @@ export class DaemonMonitor implements AsyncDisposable {
     return { ...others, findings: [...others.findings, ...etcdFindings] };
   }
 
-  /**
-   * Returns whether `cluster remove` has removed this daemon's only cluster. The daemon then keeps running, with nothing to back up or
-   * report.
-   */
+  /** Returns whether `cluster remove` has removed this daemon's only cluster. The daemon then keeps running with nothing to do. */
   async #hasLostItsCluster(daemon: Daemon): Promise<boolean> {
     const { cluster } = this.#options;
     if (cluster === undefined || daemon.specOf(cluster.name) !== undefined) return false;
@@ -238,8 +241,9 @@ export class DaemonMonitor implements AsyncDisposable {
   }
 
   /** Returns the last known status of the members, and starts a new poll when one is due. */
-  #membersOf(spec: ClusterSpec): Assessment | undefined {
+  #pollMembers(spec: ClusterSpec): Assessment | undefined {
     const pauseMs = Math.max(MEMBER_POLL_MS.min, this.#memberPolls.size * MEMBER_POLL_MS.each);
+    // The first polls of the clusters are staggered.
     const poll = this.#memberPolls.get(spec.name) ?? {
       dueMs: monotonicMs() + this.#memberPolls.size * MEMBER_POLL_MS.each,
     };

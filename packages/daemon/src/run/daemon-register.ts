@@ -29,10 +29,7 @@ interface Entry extends RegisteredDaemon {
   standbyOn?: string | undefined;
 }
 
-/**
- * The record that a daemon keeps in its state directory. Commands read this record when the daemon cannot be queried, which is the case if
- * the daemon is a standby, hangs or has stopped.
- */
+/** The record that a daemon keeps in its state directory. Commands read it if the daemon is a standby, hangs or has stopped. */
 export interface DaemonRecord extends RegisteredDaemon {
   /** The cluster specs with which the daemon started. Another version may have written them, so readers must validate them. */
   clusters: unknown[];
@@ -44,7 +41,7 @@ export interface DaemonRecord extends RegisteredDaemon {
   isLiveStandby: boolean;
 }
 
-const RECORD = 'daemon.json';
+const RECORD_FILE = 'daemon.json';
 
 /**
  * Writes two files by which CLI commands find this daemon without flags: `<pid>.json` in the user's XDG state folder, and daemon.json in
@@ -63,24 +60,25 @@ export function registerDaemon(
     // Do not record a NATS address that contains a password.
     nats: [daemon.nats?.url ?? []].flat().some((url) => url.includes('@')) ? undefined : daemon.nats,
     identityFiles: daemon.identityFiles?.map((file) => resolve(file)),
-    reserveBytes: attempt(configuredReserve),
+    reserveBytes: orUndefined(configuredReserve),
     started: processStart(pid),
     place: pidNamespaceId(),
     standbyOn: daemon.isStandby === true ? hostname() : undefined,
   };
   // Do not replace the record of another daemon that is using this state directory. In that case, this daemon is about to fail anyway.
-  const recorded = readEntry(join(stateDir, RECORD));
+  const recorded = readEntry(join(stateDir, RECORD_FILE));
   if (recorded === undefined || recorded.pid === pid || !isRunning(recorded)) {
-    write(stateDir, RECORD, { ...entry, clusters: daemon.clusters, config: daemon.config });
+    writeEntry(stateDir, RECORD_FILE, { ...entry, clusters: daemon.clusters, config: daemon.config });
   }
   const directory = registerDirectory(environment);
   if (directory === undefined) return;
   for (const old of entriesIn(directory)) {
     // Keep an old entry if its process belongs to another host or PID namespace, because that process may still be running.
     const hasExited = old.place === entry.place && !isRunning(old);
-    if (hasExited && !isLastOfDirectory(old)) attempt(() => rmSync(join(directory, `${old.pid}.json`)));
+    // `stoppedDaemons` still needs the entry of the daemon that last used a state directory.
+    if (hasExited && !isRecordedInStateDir(old)) orUndefined(() => rmSync(join(directory, `${old.pid}.json`)));
   }
-  write(directory, `${pid}.json`, entry);
+  writeEntry(directory, `${pid}.json`, entry);
 }
 
 /** Returns the daemons of this user that run on this host. */
@@ -90,15 +88,12 @@ export function registeredDaemons(environment: Environment): RegisteredDaemon[] 
 
 /** Returns this user's stopped daemons on this host whose state directories still exist. */
 export function stoppedDaemons(environment: Environment): RegisteredDaemon[] {
-  return entriesIn(registerDirectory(environment)).filter((entry) => !isRunning(entry) && isLastOfDirectory(entry));
+  return entriesIn(registerDirectory(environment)).filter((entry) => !isRunning(entry) && isRecordedInStateDir(entry));
 }
 
-/**
- * Reads the daemon's record in a state directory. Returns undefined if there is no record that this user can read. Versions up to 0.4 wrote
- * none.
- */
+/** Reads the daemon's record in a state directory. Returns undefined if this user can read none. Versions up to 0.4 wrote none. */
 export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
-  const entry = readEntry(join(stateDir, RECORD));
+  const entry = readEntry(join(stateDir, RECORD_FILE));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;
   const hasEnded = entry.place === pidNamespaceId() && !isRunning(entry);
   // `place` begins with the boot ID, so a different beginning means that the host has rebooted since the record was written.
@@ -108,17 +103,14 @@ export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby, isLiveStandby };
 }
 
-/**
- * Returns the directory in which daemons register, following the XDG Base Directory Specification. If the user's home directory does not
- * exist, it is not created.
- */
+/** Returns the directory in which daemons register, following the XDG specification. A missing home directory is not created. */
 function registerDirectory({ XDG_STATE_HOME: state, HOME: home }: Environment): string | undefined {
   if (state !== undefined && isAbsolute(state)) return join(state, 'etcd-ops', 'daemons');
   return home !== undefined && existsSync(home) ? join(home, '.local', 'state', 'etcd-ops', 'daemons') : undefined;
 }
 
-function write(directory: string, name: string, entry: object): void {
-  attempt(() => {
+function writeEntry(directory: string, name: string, entry: object): void {
+  orUndefined(() => {
     makeDirectoriesSync(directory, 0o700);
     writeFileSync(join(directory, name), `${JSON.stringify(entry)}\n`, { mode: 0o600 });
   });
@@ -126,28 +118,28 @@ function write(directory: string, name: string, entry: object): void {
 
 function entriesIn(directory: string | undefined): Entry[] {
   if (directory === undefined) return [];
-  return (attempt(() => readdirSync(directory)) ?? []).flatMap((name) => {
+  return (orUndefined(() => readdirSync(directory)) ?? []).flatMap((name) => {
     const entry = readEntry(join(directory, name));
     return entry !== undefined && name === `${entry.pid}.json` ? [entry] : [];
   });
 }
 
 function readEntry(path: string): Entry | undefined {
-  const entry = attempt(() => JSON.parse(readFileSync(path, 'utf8')) as Partial<Entry> | null);
+  const entry = orUndefined(() => JSON.parse(readFileSync(path, 'utf8')) as Partial<Entry> | null);
   return typeof entry?.stateDir === 'string' && typeof entry.pid === 'number' ? (entry as Entry) : undefined;
 }
 
-function isLastOfDirectory({ stateDir, pid }: Entry): boolean {
-  return readEntry(join(stateDir, RECORD))?.pid === pid;
+function isRecordedInStateDir({ stateDir, pid }: Entry): boolean {
+  return readEntry(join(stateDir, RECORD_FILE))?.pid === pid;
 }
 
 function isRunning({ pid, started, place }: Entry): boolean {
   if (place !== pidNamespaceId()) return false;
   // Without /proc, as on macOS, only the pid can be checked, not the start time.
-  return started === undefined ? attempt(() => process.kill(pid, 0)) === true : processStart(pid) === started;
+  return started === undefined ? orUndefined(() => process.kill(pid, 0)) === true : processStart(pid) === started;
 }
 
-function attempt<Result>(step: () => Result): Result | undefined {
+function orUndefined<Result>(step: () => Result): Result | undefined {
   try {
     return step();
   } catch {

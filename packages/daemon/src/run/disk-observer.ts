@@ -37,13 +37,16 @@ export class DiskObserver {
     this.#cluster = cluster;
   }
 
+  /** Records the size of a cluster's database, and postpones this class's own query for it. */
   noteDatabase(cluster: string, bytes: number | undefined): void {
     if (bytes !== undefined) this.#databaseBytes.set(cluster, bytes);
     this.#sizeDueMs = monotonicMs() + SIZE_POLL_MS;
   }
 
+  /** Adds the problems of the disks and of the state directory to an observation. */
   async addTo(observation: Observation, signal: AbortSignal): Promise<Observation> {
     const [cluster, disk] = [this.#cluster, await readHostDisk(this.#stateDir)];
+    // A reserve of 0 turns off the checks for low disk space, which are the only use of the database size.
     if (cluster !== undefined && disk?.reserveBytes !== 0 && monotonicMs() >= this.#sizeDueMs) {
       this.noteDatabase(cluster.name, await readDatabaseBytes(cluster, signal));
     }
@@ -60,22 +63,23 @@ export class DiskObserver {
     const others = observation.findings.filter(
       ({ problem }) => problem.id !== 'no-daemon' || this.problem !== 'disk-full',
     );
-    const isKnown = disk !== undefined && (this.#databaseBytes.size > 0 || disk.reserveBytes === 0);
+    const isHostDiskKnown = disk !== undefined && (this.#databaseBytes.size > 0 || disk.reserveBytes === 0);
     return {
       ...observation,
       findings: [...problems.map((problem) => ({ cluster: cluster?.name, problem })), ...others],
+      // An alert is resolved only if the state of its disk is known.
       wouldShow: (alert) => {
         if (alert.id === 'etcd-disk-low') return memberDisks?.isKnown === true;
-        return alert.id in DISK_PROBLEMS ? isKnown : observation.wouldShow(alert);
+        return alert.id in DISK_PROBLEMS ? isHostDiskKnown : observation.wouldShow(alert);
       },
     };
   }
 
   async #pollMembers(cluster: ClusterSpec, disk: HostDisk, signal: AbortSignal): Promise<void> {
     if (monotonicMs() < this.#membersDueMs) return;
+    // `Infinity` prevents a second poll while this one runs.
     this.#membersDueMs = Infinity;
-    // If the members' disks cannot be checked, treat their state as unknown. Other checks report the cause, such as an unreadable
-    // certificate.
+    // A failure leaves the state unknown. Other checks report the cause, such as an unreadable certificate.
     const judged = await this.#judgeMembers(cluster, disk, signal).catch(() => undefined);
     this.#memberDisks = judged;
     const isHealthy = judged?.isKnown === true && judged.problems.length === 0;

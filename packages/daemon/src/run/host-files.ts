@@ -74,6 +74,7 @@ export class HostFilesBackup {
   readonly #context: HostFilesContext;
   readonly #stopping = new AbortController();
   #store: ObjectStore | undefined;
+  /** The most recently sealed control-plane files. It stays undefined for plain `--with-files`. */
   #sealed: SealedFiles | undefined;
 
   private constructor(options: HostFilesOptions, host: string, recipients: Recipients, context: HostFilesContext) {
@@ -100,7 +101,7 @@ export class HostFilesBackup {
         remedy: { en: 'Give a shorter host name.', zh: '请给出主机名。' },
       });
     }
-    const recipients = await ownRecipients(options, context);
+    const recipients = await readFilesRecipients(options, context);
     return new HostFilesBackup(options, host, recipients, context);
   }
 
@@ -110,12 +111,14 @@ export class HostFilesBackup {
     if (full?.kind !== 'full') throw new Error(`${fullKey} is not a full snapshot`);
     const { body, count, changedAtMs } = await this.#seal();
     const host = this.#host;
+    // Control-plane files can change between two full snapshots, so each version gets its own key.
     const key = hostFilesKey({ ...full, host, ...(this.#options.controlPlaneFiles === true && { changedAtMs }) });
     const bytes = Buffer.from(body, 'base64');
     await (await this.#openStore()).put(key, bytes, { ifAbsent: true });
     return { key, bytes: bytes.length, host, count };
   }
 
+  /** Reads and encrypts the files, unless root has already done so. It also remembers control-plane files in `#sealed`. */
   async #seal(): Promise<SealedFiles> {
     const { controlPlaneFiles, sealedFiles, withFiles = [], filesExclude } = this.#options;
     if (controlPlaneFiles !== true) {
@@ -148,7 +151,7 @@ export class HostFilesBackup {
     { pollPeriodMs = POLL_PERIOD_MS }: { pollPeriodMs?: number } = {},
   ): Promise<void> {
     const { cluster, logger } = this.#context;
-    let fulls: FullFollower | undefined;
+    let follower: FullFollower | undefined;
     let loggedReason = '';
     let pauseMs = pollPeriodMs;
     let full: NewestFull | undefined;
@@ -158,8 +161,8 @@ export class HostFilesBackup {
         if (poll === 0 || alert.isRaised || this.#options.controlPlaneFiles === true) {
           await this.#seal();
         }
-        fulls ??= new FullFollower(await this.#openStore(), cluster.name);
-        if (poll % RARE_FULLS.polls === 0 || !this.#mayListRarely(full)) full = await fulls.newest();
+        follower ??= new FullFollower(await this.#openStore(), cluster.name);
+        if (poll % RARE_FULLS.polls === 0 || !this.#mayListRarely(full)) full = await follower.newest();
         pauseMs = full === undefined ? Math.min(FIRST_POLLS_MS, pollPeriodMs) : pollPeriodMs;
         if (full !== undefined && !this.#isStoredBeside(full) && (await this.#isOurs(full.key))) {
           const { key, count, bytes } = await this.storeBeside(full.key);
@@ -191,6 +194,7 @@ export class HostFilesBackup {
     // Compare this host's etcd with the backups, because this host may be a clone that has not been detected and fenced yet. The comparison
     // fails if etcd has no quorum. That failure is ignored, because the host files are needed most when the cluster is down.
     const end = await compareStoredEnd(store, cluster, { signal: this.#stopping.signal }).catch(() => undefined);
+    // Only a proven difference rejects the snapshot.
     return end?.rows !== 'other';
   }
 
@@ -209,7 +213,7 @@ export class HostFilesBackup {
  * plane.
  * @throws EtcdOpsError CONFIG_INVALID
  */
-async function ownRecipients(
+async function readFilesRecipients(
   { filesRecipients, filesRecipientsFile, controlPlaneFiles = false }: HostFilesOptions,
   { cluster, identities }: HostFilesContext,
 ): Promise<Recipients> {
@@ -228,16 +232,16 @@ async function ownRecipients(
   }
   const recipients = await readRecipients({ recipients: filesRecipients, recipientsFile: filesRecipientsFile });
   // The recovery key from `init` may be a recipient of both the files and the backups, because no service has its private key.
-  const ofBackup =
+  const backupFingerprints =
     cluster.encryption === undefined || controlPlaneFiles
       ? []
       : (await readRecipients(cluster.encryption)).fingerprints;
   const shared = recipients.fingerprints.find((one) =>
-    [...ofBackup, ...(identities?.fingerprints ?? [])].includes(one),
+    [...backupFingerprints, ...(identities?.fingerprints ?? [])].includes(one),
   );
   if (shared === undefined) return recipients;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: ofBackup.includes(shared)
+    message: backupFingerprints.includes(shared)
       ? {
           en: `--files-recipients: ${shared}... is also a recipient of the etcd backups, so the services that restore backups may have the matching private key`,
           zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥`,

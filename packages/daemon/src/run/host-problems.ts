@@ -19,7 +19,7 @@ export interface HostProblemsOptions {
 }
 
 /** How long this host keeps sending alerts after its most recent problem was seen. This lets it send the resolved notification. */
-const ENDING_MS = 180_000;
+const KEEP_REPORTING_MS = 180_000;
 const RECIPIENTS_PERIOD_MS = 60_000;
 const TIMEOUT_MS = 5_000;
 
@@ -69,6 +69,7 @@ export class HostProblems {
     return {
       read: async () => (this.isReporting ? undefined : await shared.read()),
       // The fence file is read here too, because the log may be written before a health check has read that file.
+      // While this host has its own problems or is fenced, the write is skipped and reported as successful.
       write: async (alerts) =>
         this.isReporting ||
         (await this.#options.fenceFiles.readFencing()) !== undefined ||
@@ -84,20 +85,22 @@ export class HostProblems {
     const { cluster, fenceFiles, clock } = this.#options;
     const problems = await readFenceProblems(fenceFiles);
     const mayWrite = problems.length === 0;
+    // `readFenceProblems` reports a fenced host as `not-captured`.
     const others = problems.some(({ id }) => id === 'not-captured') ? partialObservation([]) : await observe();
     if (isStandby && mayWrite) {
       problems.push(...(await this.#compareRecipients()), ...(await readHostFilesProblems(this.#options.stateDir)));
     }
     for (const { id } of problems) this.#seenMs.set(id, monotonicMs(clock));
-    for (const [id, seenMs] of this.#seenMs) if (monotonicMs(clock) - seenMs > ENDING_MS) this.#seenMs.delete(id);
+    for (const [id, seenMs] of this.#seenMs)
+      if (monotonicMs(clock) - seenMs > KEEP_REPORTING_MS) this.#seenMs.delete(id);
     const recovery = await readHostRecovery(cluster.name, clock.now());
+    // `withRecovery` keeps the order of the problems and may append one, so the index leads back to each problem's finding.
     const explained = withRecovery(
       others.findings.map(({ problem }) => problem),
       recovery,
     )
       .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
-      // A standby does not report an unfinished recovery. Every host has a record of that recovery, so the active daemon already reports
-      // it. The standby mentions the recovery only when it reports an outage.
+      // Every host has a record of an unfinished recovery, so a standby leaves that problem to the active daemon.
       .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
     return {
       ...others,

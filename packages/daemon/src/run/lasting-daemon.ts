@@ -8,10 +8,7 @@ import { retryWhileFenceUnreadable } from './unreadable-fence.ts';
  * deadline, the process exits with the error.
  */
 const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
-/**
- * The data directory of the private NATS counts as unusable if the server fails `failures` times in a row, each time within `withinMs` of
- * starting.
- */
+/** The private NATS data directory counts as unusable after `failures` failures in a row, each within `withinMs` of the start. */
 const UNUSABLE = { failures: 4, withinMs: 90_000 };
 
 type Start = (options: DaemonOptions) => Promise<Daemon>;
@@ -22,14 +19,16 @@ type Start = (options: DaemonOptions) => Promise<Daemon>;
  * @throws EtcdOpsError as `startDaemon`; `ended` also rejects when the daemon cannot be started again.
  */
 export async function startLastingDaemon(options: DaemonOptions, start: Start = startDaemon): Promise<Daemon> {
-  let current = options;
+  let latestOptions = options;
   let isStopping = false;
   let daemon = await retryWhileFenceUnreadable(() => start(options), options);
+  // A restarted daemon keeps its HTTP port, even if the first one was chosen at random.
   const http = { ...options.http, port: daemon.httpPort };
   const run = async (): Promise<void> => {
-    let failures = 0;
+    let quickFailures = 0;
     for (;;) {
       const startedMs = monotonicMs();
+      // If this is set, the next start moves the NATS data directory aside.
       let keepsFailing: unknown;
       try {
         await daemon.ended;
@@ -39,17 +38,17 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
         if (!daemon.hasLostServer) throw error;
         // Do not restart the daemon if it was already shutting down when it lost its NATS server or state directory.
         if (isStopping) return;
-        failures =
-          isEtcdOpsError(error, 'BUS_FAILED') && monotonicMs() - startedMs < UNUSABLE.withinMs ? failures + 1 : 0;
-        // Move the NATS data directory aside only once, so that the server can start with an empty one. If the server still fails after
-        // that, its data is not the cause.
-        if (failures === UNUSABLE.failures) keepsFailing = error;
+        quickFailures =
+          isEtcdOpsError(error, 'BUS_FAILED') && monotonicMs() - startedMs < UNUSABLE.withinMs ? quickFailures + 1 : 0;
+        // Move the data directory aside only once. If the server still fails with an empty one, its data is not the cause.
+        if (quickFailures === UNUSABLE.failures) keepsFailing = error;
         options.logger.warn('daemon-restarted', { error });
       }
       await daemon.stop();
       if (isStopping) return;
+      // After a stop signal, return the stopped daemon to end the retries. Only the first attempt may move the data directory aside.
       const restart = async (_: unknown, attempt: number): Promise<Daemon> =>
-        isStopping ? daemon : await start({ ...current, http, ...(attempt === 1 && { keepsFailing }) });
+        isStopping ? daemon : await start({ ...latestOptions, http, ...(attempt === 1 && { keepsFailing }) });
       daemon = await retry(restart, {
         ...RESTARTS,
         shouldRetry: (error) => isRetriable(error) || isEtcdOpsError(error, 'DISK_FAILED'),
@@ -67,6 +66,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
     await daemon.stop();
     await ended.catch(() => {});
   };
+  // The getters and functions always refer to the current daemon.
   return {
     get bus() {
       return daemon.bus;
@@ -84,7 +84,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
     specOf: (name) => daemon.specOf(name),
     specs: () => daemon.specs(),
     apply: async (clusters, unsized = []) => {
-      current = { ...options, clusters, unsized };
+      latestOptions = { ...options, clusters, unsized };
       return await daemon.apply(clusters, unsized);
     },
     ended,

@@ -21,7 +21,7 @@ import { isInStore, MOVE_NOTE, readNote } from './state-directory.ts';
  */
 const COPIED_NOTE = 'copied-from';
 /** Matches the files that are not copied, because they describe a process that has exited. */
-const OF_PROCESS = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
+const PROCESS_FILES = /^(?:daemon\.lock\.\d+|daemon\.json|nats\.json)$/;
 
 /**
  * Moves a previous state directory to `stateDir`, if `init` has requested the move with a `MOVE_NOTE` file. The daemon moves the files
@@ -41,6 +41,7 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
     locks.adopt(await lockIdleStateDir(stateDir), (lock) => lock.release());
     if (existsSync(source)) {
       locks.adopt(await lockIdleStateDir(source), (lock) => lock.release());
+      // Copy, unless an earlier call has finished that. First remove any NATS data that an interrupted copy has left.
       if (existsSync(join(stateDir, MOVE_NOTE))) {
         await rm(join(stateDir, 'nats'), { recursive: true, force: true });
         await copyDurably(source, stateDir);
@@ -55,6 +56,7 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
     return stateDir;
   } catch (thrown) {
     const cause = firstFailure(thrown);
+    // Another daemon still runs in the previous directory.
     if (isEtcdOpsError(cause, 'STATE_DIR_LOCKED') && cause.facts['path'] === source) return source;
     if (isEtcdOpsError(cause)) throw cause;
     const message = {
@@ -65,14 +67,11 @@ export async function finishStateMove(stateDir: string, store: StoreSpec): Promi
   }
 }
 
-/**
- * Copies a directory and syncs the copy. Links and `MOVE_NOTE` files are skipped, because other users of a shared directory may have put
- * them there.
- */
+/** Copies and syncs a directory. Links and `MOVE_NOTE` files are skipped, because other users of a shared directory may add them. */
 async function copyDurably(source: string, target: string): Promise<void> {
   await makeDirectories(target, 0o700);
   for (const entry of await readdir(source, { withFileTypes: true })) {
-    if (OF_PROCESS.test(entry.name) || [MOVE_NOTE, COPIED_NOTE].includes(entry.name)) continue;
+    if (PROCESS_FILES.test(entry.name) || [MOVE_NOTE, COPIED_NOTE].includes(entry.name)) continue;
     const [from, to] = [join(source, entry.name), join(target, entry.name)];
     if (entry.isDirectory()) await copyDurably(from, to);
     else if (entry.isFile()) {

@@ -14,18 +14,14 @@ export interface NatsOptions {
   natsKey?: string;
 }
 
-/**
- * Returns the connection settings of an external NATS server. Returns undefined if none is configured, in which case the daemon starts its
- * own nats-server.
- * @throws EtcdOpsError CONFIG_INVALID.
- */
+/** Returns the settings of an external NATS, or undefined if the daemon is to start its own. Throws CONFIG_INVALID for a mistake. */
 export function natsAccess(options: NatsOptions): NatsAccess | undefined {
   const { nats, natsTokenFile, natsUser, natsPasswordFile, natsNkey, natsCreds } = options;
   const { natsCacert, natsCert, natsKey } = options;
   const secrets = [natsTokenFile, natsUser, natsPasswordFile, natsNkey, natsCreds];
-  const given = [...secrets, natsCacert, natsCert, natsKey].some((value) => value !== undefined);
+  const hasCredentials = [...secrets, natsCacert, natsCert, natsKey].some((value) => value !== undefined);
   if (nats === undefined || nats.length === 0) {
-    if (!given) return undefined;
+    if (!hasCredentials) return undefined;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
         en: 'NATS credentials were given, but no server was specified with --nats',
@@ -70,9 +66,8 @@ export function natsOptionsOf({ url, tls, ...access }: NatsAccess): Record<keyof
 
 /**
  * Returns the role from which the NATS inbox prefix is built. The prefix matters because a NATS user may subscribe only to its own inbox.
- * An nkey or a credentials file does not reveal the role, so the default role `usual` is returned for those. Returns undefined if no user
- * name, nkey or credentials file is given.
+ * An nkey or a credentials file does not reveal the role, so those get `defaultRole`. Without them or a user, it returns undefined.
  */
-export function inboxRole({ natsUser, natsNkey, natsCreds }: NatsOptions, usual: string): string | undefined {
-  return natsUser ?? (natsNkey === undefined && natsCreds === undefined ? undefined : usual);
+export function inboxRole({ natsUser, natsNkey, natsCreds }: NatsOptions, defaultRole: string): string | undefined {
+  return natsUser ?? (natsNkey === undefined && natsCreds === undefined ? undefined : defaultRole);
 }

@@ -49,6 +49,7 @@ export function createPrivateServerGuard(options: {
             },
           });
         }
+        // The connection file of the server stands for the whole state directory.
         if (await isMissing(join(stateDir, 'nats.json'))) {
           onLost();
           throw new EtcdOpsError('DISK_FAILED', {
@@ -81,17 +82,14 @@ export function createPrivateServerGuard(options: {
   };
 }
 
-/**
- * Detects a server that rejects writes although its disk has free space again. Only some versions of nats-server recover from a full disk
- * without a restart.
- */
+/** Detects a server that rejects writes although its disk has space again. Only some versions of nats-server recover by themselves. */
 class WriteCheck {
   isFailing = false;
   readonly #stateDir: string;
   readonly #takesWrites: () => Promise<boolean>;
   readonly #hasDiskErrors: () => Promise<boolean>;
   #writeResults: boolean[] = [];
-  #hadSpace = true;
+  #hasSpace = true;
 
   constructor(stateDir: string, takesWrites: () => Promise<boolean>) {
     this.#stateDir = stateDir;
@@ -99,15 +97,16 @@ class WriteCheck {
     this.#hasDiskErrors = followDiskErrors(join(stateDir, 'nats', 'nats.log'));
   }
 
+  /** Makes one test write, updates `isFailing`, and returns whether the server needs a restart. */
   async isStuck(): Promise<boolean> {
     const isAccepted = await this.#takesWrites();
     this.#writeResults = [...this.#writeResults, isAccepted].slice(-PROBES.kept);
     const failed = this.#writeResults.filter((wasAccepted) => !wasAccepted).length;
     this.isFailing = (await this.#hasDiskErrors()) || (!isAccepted && failed >= PROBES.failedMax);
-    const hadSpace = this.#hadSpace;
-    // While the disk is still full, a restart would not help.
-    this.#hadSpace = await hasSpaceForNats(this.#stateDir);
-    return this.isFailing && hadSpace && this.#hadSpace;
+    const hadSpaceBefore = this.#hasSpace;
+    // While the disk is full, a restart would not help. The disk must have had space at this check and at the one before it.
+    this.#hasSpace = await hasSpaceForNats(this.#stateDir);
+    return this.isFailing && hadSpaceBefore && this.#hasSpace;
   }
 }
 

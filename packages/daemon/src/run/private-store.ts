@@ -63,28 +63,31 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
   const { stateDir, logger } = options;
   const store = privateStorePath(stateDir);
   if (!existsSync(store)) return await open();
-  let error = options.keepsFailing;
-  if (error === undefined || !(await isDiskSound(stateDir))) {
+  let failure = options.keepsFailing;
+  // Try the existing store first, unless it is known to keep failing although the disk is sound.
+  if (failure === undefined || !(await isDiskSound(stateDir))) {
     try {
       return await retry(open, { ...STARTS, shouldRetry: isNatsError });
     } catch (thrown) {
       if (!isNatsError(thrown) || !(await isDiskSound(stateDir))) throw thrown;
-      error = thrown;
+      failure = thrown;
     }
   }
+  // The disk is sound, so the store is the suspect. Move it aside, and try an empty one.
   const path = setAsidePath(stateDir);
   await move(stateDir, store, path);
   try {
     const opened = await open();
-    logger.error('nats-set-aside', { path, error });
+    logger.error('nats-set-aside', { path, error: failure });
     return opened;
   } catch {
     // NATS fails with an empty data directory too, so the original directory is not the cause. Put it back.
     await move(stateDir, path, store);
-    throw error;
+    throw failure;
   }
 }
 
+/** Starts the server, connects to it and checks its streams. With `once`, the process takes a single backup and serves no requests. */
 export async function startPrivateBus({ stateDir, once }: { stateDir: string; once: boolean }): Promise<PrivateBus> {
   await using starting = new AsyncDisposableStack();
   const server = starting.use(await startPrivateServer({ stateDir, once }));
@@ -117,6 +120,7 @@ async function isDiskSound(stateDir: string): Promise<boolean> {
   }
 }
 
+/** Renames a directory while the state directory is locked, so that no other daemon starts on it. */
 async function move(stateDir: string, from: string, to: string): Promise<void> {
   const lock = await lockIdleStateDir(stateDir);
   try {

@@ -13,10 +13,7 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/**
- * The maximum age of the file with the encrypted control-plane files. etcd-ops-host-files.timer renews that file every five minutes, so an
- * older file is overdue.
- */
+/** An older file with the sealed control-plane files is overdue, because etcd-ops-host-files.timer renews it every five minutes. */
 const AGE_MS_MAX = 30 * 60_000;
 
 const sealedSchema = z.object({
@@ -24,10 +21,7 @@ const sealedSchema = z.object({
   body: z.string(),
   /** The number of files and links. */
   count: z.int(),
-  /**
-   * A digest of the files and the recipients. The digest is used to detect changes. Comparing `body` would not work, because each
-   * encryption gives different bytes.
-   */
+  /** A digest of the files and the recipients, which detects changes. `body` cannot, because each encryption gives different bytes. */
   digest: z.string(),
   changedAtMs: z.int(),
   checkedAtMs: z.int(),
@@ -48,6 +42,7 @@ export async function sealFiles(
   nowMs = Date.now(),
 ): Promise<SealedFiles> {
   const hash = createHash('sha256').update(recipients.texts.join());
+  // The content of a link is its target, and that of a directory is empty.
   for (const { path, mode, uid, gid, target, content = target ?? Buffer.alloc(0) } of files) {
     hash.update(path).update(`\0${mode} ${uid} ${gid} ${content.length}\0`).update(content);
   }
@@ -58,6 +53,7 @@ export async function sealFiles(
   // Date this version of the files by when they changed, not by when they were checked. A point-in-time restore selects a version by this
   // date. Each version gets a later date than the previous version, even if the clock was set back.
   const modifiedMs = Math.floor(Math.max(...files.map(({ mtime }) => mtime * 1_000)));
+  // The newest modification time counts only if it lies between the previous check and now.
   const isMtimePlausible = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
   return {
     body: (await sealHostFiles(files, recipients)).toString('base64'),
@@ -74,6 +70,7 @@ export async function renewSealedFiles(
   seal: (previous: SealedFiles | undefined) => Promise<SealedFiles>,
 ): Promise<void> {
   const write = async (handover: z.infer<typeof handoverSchema>): Promise<void> => {
+    // The daemon reads the file through the group of its directory.
     await writeFileAtomic(path, Buffer.from(JSON.stringify(handover)), { readerGid: (await stat(dirname(path))).gid });
   };
   const { sealed } = await readHandover(path);
@@ -85,10 +82,7 @@ export async function renewSealedFiles(
   }
 }
 
-/**
- * Reads the encrypted files that root has prepared for the daemon.
- * @throws EtcdOpsError HOST_FILES_REFUSED if the last renewal has failed, or is overdue.
- */
+/** Reads the encrypted files that root has prepared. Throws HOST_FILES_REFUSED if the last renewal has failed, or is overdue. */
 export async function readSealedFiles(path: string, nowMs = Date.now()): Promise<SealedFiles> {
   const { sealed, failure } = await readHandover(path);
   const remedy = {
@@ -108,10 +102,7 @@ export async function readSealedFiles(path: string, nowMs = Date.now()): Promise
   throw new EtcdOpsError('HOST_FILES_REFUSED', { message, remedy });
 }
 
-/**
- * Reads the file in which the root job passes the encrypted files to the daemon. A missing or damaged file counts as empty, because the
- * next renewal replaces it.
- */
+/** Reads the file that the root job writes for the daemon. A missing or damaged one counts as empty, since the next run replaces it. */
 async function readHandover(path: string): Promise<z.infer<typeof handoverSchema>> {
   return handoverSchema.safeParse(await tryReadJson(path)).data ?? {};
 }

@@ -10,18 +10,12 @@ export interface SpecFault {
   message: LocalizedText;
 }
 
-/**
- * A valid cluster spec, or its mistakes. `issues` has the errors from the zod schema, and `schedules` has all others, mostly invalid cron
- * schedules.
- */
+/** A valid cluster spec, or its mistakes. `issues` has those of the zod schema, and `schedules` all others, mostly invalid schedules. */
 export type ReadSpec =
   | { spec: ClusterSpec }
   | { spec?: never; issues: readonly z.core.$ZodIssue[]; schedules: readonly SpecFault[] };
 
-/**
- * Reads a cluster's spec, and reports all of its mistakes at once. The schedules and the conflicts between fields are checked even if
- * another field is invalid.
- */
+/** Reads a cluster's spec, and reports all mistakes at once. Schedules and conflicts are checked even if another field is invalid. */
 export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown): ReadSpec {
   const parsed = schema.safeParse(value);
   if (parsed.success) {
@@ -33,7 +27,7 @@ export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown)
   const isUnreported = ({ path }: { path: readonly PropertyKey[] }): boolean => !reported.has(path.join('.'));
   return {
     issues: [...issues, ...storeConflictIssues(value).filter(isUnreported)],
-    schedules: scheduleProblems(schedulesOf(value)).filter(isUnreported),
+    schedules: scheduleProblems(extractSchedules(value)).filter(isUnreported),
   };
 }
 
@@ -45,20 +39,21 @@ export function faultsOf({ issues, schedules }: Exclude<ReadSpec, { spec: Cluste
 type Schedules = Parameters<typeof scheduleProblems>[0];
 
 /** Returns the schedule fields that are valid, and defaults in place of the invalid fields. */
-function schedulesOf(value: unknown): Schedules {
+function extractSchedules(value: unknown): Schedules {
   const { snapshots, proof, defrag, timezone } = clusterSpecFields.shape;
-  const given = objectOf(value);
-  const part = (name: string, usual: { schedule: string; enabled?: boolean }) => {
-    const { schedule, enabled } = objectOf(given[name]);
+  const given = asObject(value);
+  const readSection = (name: string, defaults: { schedule: string; enabled?: boolean }) => {
+    const { schedule, enabled } = asObject(given[name]);
     return {
-      schedule: typeof schedule === 'string' ? schedule : usual.schedule,
-      enabled: typeof enabled === 'boolean' ? enabled : (usual.enabled ?? true),
+      schedule: typeof schedule === 'string' ? schedule : defaults.schedule,
+      enabled: typeof enabled === 'boolean' ? enabled : (defaults.enabled ?? true),
     };
   };
+  // Parsing `undefined` yields the defaults of a section.
   return {
-    snapshots: part('snapshots', snapshots.parse(undefined)),
-    proof: part('proof', proof.parse(undefined)),
-    defrag: part('defrag', defrag.parse(undefined)),
+    snapshots: readSection('snapshots', snapshots.parse(undefined)),
+    proof: readSection('proof', proof.parse(undefined)),
+    defrag: readSection('defrag', defrag.parse(undefined)),
     timezone: timezone.safeParse(given['timezone']).data ?? 'UTC',
   };
 }
@@ -66,10 +61,11 @@ function schedulesOf(value: unknown): Schedules {
 /** Checks for conflicts between the cluster's stores. The check requires that each store is valid by itself. */
 function storeConflictIssues(value: unknown): z.core.$ZodIssue[] {
   const { shape } = clusterSpecFields;
-  const given = objectOf(value);
+  const given = asObject(value);
   const store = shape.store.safeParse(given['store']);
   const destinations = shape.destinations.safeParse(given['destinations']);
   if (!store.success || !destinations.success || destinations.data === undefined) return [];
+  // `checkClusterSpec` is a zod check. It is called with a context of its own, to which it adds the issues.
   const context = {
     value: { store: store.data, destinations: destinations.data },
     issues: [] as z.core.$ZodRawIssue[],
@@ -78,6 +74,6 @@ function storeConflictIssues(value: unknown): z.core.$ZodIssue[] {
   return context.issues.map((issue) => ({ path: [], message: '', ...issue }) as z.core.$ZodIssue);
 }
 
-function objectOf(value: unknown): Record<string, unknown> {
+function asObject(value: unknown): Record<string, unknown> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 }

@@ -93,10 +93,7 @@ export interface DaemonOptions {
   /** True if this daemon runs with --standby, and is starting because it was elected as the active daemon. */
   isElected?: boolean;
   uploadPause?: ServiceContext['uploadPause'];
-  /**
-   * The error with which the private NATS has repeatedly stopped the daemon, if it has. If this is set, the NATS data directory is moved
-   * aside, and the daemon starts with an empty one.
-   */
+  /** The error with which the private NATS has repeatedly stopped the daemon. If it is set, the NATS data directory is moved aside. */
   keepsFailing?: unknown;
 }
 
@@ -134,6 +131,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 
 async function start(options: DaemonOptions): Promise<Daemon> {
   const { logger, stateDir, uploadPause } = options;
+  // Everything in `starting` is released if the start fails. After a successful start, `stop` releases it.
   await using starting = new AsyncDisposableStack();
   const isSingleBackup = (options.services ?? 'all') !== 'all';
   for (const { name: cluster, encryption, store } of options.clusters) {
@@ -141,6 +139,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       logger.warn('state-in-store', { cluster, stateDir });
     }
   }
+  // `server` is the private NATS server, so below, `server === undefined` means an external NATS.
   const { server, bus } =
     options.nats === undefined
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
@@ -160,9 +159,10 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     currentSpecs = clusters;
     currentNames = clusters.map(({ name }) => name);
     for (const name of currentNames) registeredNames.add(name);
-    const isOurs = (name: string, spec: ClusterSpec | undefined): boolean =>
+    // Decides which clusters may be removed when they are missing from `clusters`. Those from commands or EtcdBackups always stay.
+    const mayPrune = (name: string, spec: ClusterSpec | undefined): boolean =>
       spec?.managedBy !== 'operator' && (options.nats === undefined || registeredNames.has(name));
-    return await applyClusters(bus, clusters, isOurs, unsized);
+    return await applyClusters(bus, clusters, mayPrune, unsized);
   };
   await apply(options.clusters, options.unsized);
 
@@ -180,6 +180,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     // Give each service a memory budget of 40 % of the process's limit. The watcher, the uploader and the restorer share this process.
     // Their planned memory use adds up to nearly two such budgets, which still fits within the limit.
     memoryShare: 0.4,
+    // Only a lasting daemon on an external NATS has peers, to which it must identify its machine.
     machine: server === undefined && !isSingleBackup ? hostname() : undefined,
   });
   starting.use(context);
@@ -199,20 +200,24 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   const fenceOptions = { signal: stopping.signal, ...(!isSingleBackup && { onOutdated, isBacklogReplaced }) };
   // Check for cloned hosts only if the daemon has a private NATS server. A clone is detected by two processes using the same writer ID. All
   // processes on an external NATS share one ID by design, so they would look like clones.
-  const fenced =
+  const fencedContext =
     server === undefined
       ? context
       : withFences({ ...context, uploadPause }, { ...fenceOptions, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({
     bus,
+    // An outdated state directory must not upload its last delta.
     clusters: () => (isOutdated ? [] : clustersToFlush()),
     logger,
     stateDir: server && stateDir,
     signal: abortStores.signal,
   });
-  const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
-  const guarded = guard === undefined ? fenced : { ...fenced, requireStreamSpace: guard.requireSpace.bind(guard) };
-  const services = await createServices(guarded, finalDelta, options);
+  const streamGuard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
+  const guardedContext =
+    streamGuard === undefined
+      ? fencedContext
+      : { ...fencedContext, requireStreamSpace: streamGuard.requireSpace.bind(streamGuard) };
+  const services = await createServices(guardedContext, finalDelta, options);
   let hasLostServer = false;
   if (server !== undefined && !isSingleBackup) {
     const onLost = (): void => void (hasLostServer = true);
@@ -235,10 +240,10 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   });
   // `stop` or the caller awaits this promise later. Until then, a rejection must not count as unhandled.
   ended.catch(() => {});
-  const guarding = guard?.run(stopping.signal);
+  const guarding = streamGuard?.run(stopping.signal);
   const resources = starting.move();
   let stopped: Promise<void> | undefined;
-  const end = async (): Promise<void> => {
+  const shutDown = async (): Promise<void> => {
     stopping.abort();
     // Wait for the last uploads, unless uploads are paused.
     if (uploadPause?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
@@ -247,7 +252,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     await resources.disposeAsync();
     await guarding;
   };
-  const stop = (): Promise<void> => (stopped ??= end());
+  const stop = (): Promise<void> => (stopped ??= shutDown());
   const natsUrl = typeof nats.url === 'string' ? nats.url : nats.url.join(',');
   return {
     bus,
@@ -308,8 +313,7 @@ async function createServices(
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
   const renewal = loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true }));
-  // Choose how the daemon is fenced if its etcd has diverged from the backups. One way is a fence file, which only the standby election
-  // creates, so it needs a private NATS and --standby. All other daemons use a fence record in the repository.
+  // How the daemon is fenced if its etcd has diverged from the backups. A fence file needs both --standby and a private NATS.
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
   const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];

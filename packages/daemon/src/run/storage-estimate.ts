@@ -39,13 +39,13 @@ export function estimateStorage(sizes: readonly (number | undefined)[]): { willS
   return { willStore: `at least ${formatBytes(fullsBytes)}`, fullsBytes };
 }
 
+/** Returns the size of etcd's database, or undefined on any error, because the backup itself reports an unreachable etcd. */
 export async function readDatabaseBytes(spec: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
   try {
     const access = { ...etcdAccess(spec), connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS };
     await using cluster = await EtcdCluster.connect(access, { signal, othersMsMax: 0 });
     return (await cluster.anyStatus({ signal, timeoutMs: TIMEOUT_MS })).dbBytes;
   } catch {
-    // Ignore the error, because the backup itself reports an unreachable etcd.
     return undefined;
   }
 }

@@ -46,11 +46,8 @@ const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
 const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
 /** A margin for what other processes may write to the disk between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
-/**
- * The maximum time to wait for captured changes to be uploaded, before they may be dropped to free disk space. The usual wait is twice the
- * interval between deltas.
- */
-const STORING_MS_MAX = 20_000;
+/** The longest wait for captured changes to be uploaded, before they may be dropped. The usual wait is two delta periods. */
+const UPLOAD_WAIT_MS_MAX = 20_000;
 const POLL_MS = 500;
 const WARN_EVERY_MS = 60_000;
 
@@ -84,15 +81,18 @@ export class StreamGuard {
     this.#containsEtcd = checkContainsEtcd;
   }
 
-  /** @throws EtcdOpsError DISK_FAILED */
+  /** Throws DISK_FAILED if a frame of `bytes` may not be written, which pauses the capture of that cluster. */
   async requireSpace(cluster: string, bytes: number): Promise<void> {
     const { bus, stateDir } = this.#context;
     const refusedBytes = this.#refusedBytes.get(cluster);
+    // A paused cluster resumes only when its refused frame fits with a margin.
     const frameBytes = refusedBytes ?? bytes;
     const neededBytes = frameBytes + (refusedBytes === undefined ? 0 : RESUME_BYTES);
     // Ignore errors here, because `private-server-guard.ts` reports a missing state directory.
     const space = await this.#readFreeSpace(stateDir, neededBytes).catch(() => undefined);
     const hasNoEtcd = (): boolean => this.#containsEtcd(stateDir) === 'no';
+    // The frame fits if the space is unknown, or if enough remains: the reserve, or else a smaller amount on a disk without etcd, unless
+    // the user has set the reserve. A short stream may go on down to the floor.
     const fits =
       space === undefined ||
       space.freeBytes - neededBytes >= space.reserveBytes ||
@@ -132,6 +132,7 @@ export class StreamGuard {
   async relieveDisk(signal: AbortSignal): Promise<void> {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readFreeSpace(stateDir, 0)).freeBytes;
+    // Nothing is dropped while etcd has space for its next WAL file, or if it does not use this disk.
     if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#containsEtcd(stateDir) === 'no') return;
     const skip = (error: unknown): Backlog[] => {
       this.#warn(error, signal);
@@ -152,12 +153,14 @@ export class StreamGuard {
   async #findBacklog(spec: ClusterSpec, signal: AbortSignal): Promise<Backlog[]> {
     const { bus, etcd, clock } = this.#context;
     const facts = await streamFacts(bus, spec.name);
-    const storingMs = Math.min(2 * spec.snapshots.deltaPeriodMs, STORING_MS_MAX);
-    if (facts.messages <= 1 || Date.parse(facts.firstStoredAt) > clock.now() - storingMs) return [];
+    const uploadWaitMs = Math.min(2 * spec.snapshots.deltaPeriodMs, UPLOAD_WAIT_MS_MAX);
+    // Keep a stream that has only its last message, and changes so recent that they may be uploaded soon.
+    if (facts.messages <= 1 || Date.parse(facts.firstStoredAt) > clock.now() - uploadWaitMs) return [];
     await using loan = await etcd.borrow(spec, { signal });
     const last = await lastEvent(bus, spec.name);
     const { head } = await loan.cluster.chooseForWatch({ signal });
     // Never drop the backlog if etcd is lost or was replaced, because the stream may then contain the only copy of these changes.
+    // `last.last` is the last captured revision.
     if (last?.clusterId !== head.clusterId || head.revision < last.last) return [];
     return [{ cluster: spec.name, bytes: facts.bytes, sequence: last.sequence }];
   }

@@ -20,8 +20,8 @@ import { findDiskLack } from './find-lack.ts';
 
 /**
  * The timing of the record with which a standby announces itself in the repository. The unit is the interval at which the active daemon
- * renews its lease, one minute by default. The standby's record is renewed every 3 intervals and expires after 10. The difference leaves
- * time for a reboot.
+ * renews its lease, one minute by default. The record is renewed every `period` and expires after `ttl`, which leaves time for a reboot.
+ * Every `headCheck`, the standby checks whether it must renew the record early.
  */
 const RENEWALS = { period: 3, ttl: 10, headCheck: 1 / 12 };
 const LAST_WRITE_MS = 2_000;
@@ -37,28 +37,36 @@ export async function announceStandby(
   signal: AbortSignal,
 ): Promise<void> {
   const { writerRenewMs } = loadServiceConfig(processEnvironment(), watcherSettings.pick({ writerRenewMs: true }));
-  let member: string | undefined;
+  /** The ID of this host's etcd member. It is set once the standby is enrolled. */
+  let memberId: string | undefined;
   let seenHead: StandbyRecord['seen'];
   const hasNewHead = (): boolean => (writers.headAtRisk() ?? seenHead)?.revision !== seenHead?.revision;
   let diskLack: Lack | undefined;
   let isMemberDown = false;
   let written: { record: StandbyRecord; atMs: number } | undefined;
+  /** Writes the record. Returns false if it could not be written yet, so that the next attempt comes sooner. */
   const renew = async (): Promise<boolean> => {
     if ((await fenceFiles.readFencing()) !== undefined) return false;
+    // `seenHead` is the last revision that etcd reported to this standby, and that the active daemon may not have recorded.
     seenHead = writers.headAtRisk() ?? seenHead;
     diskLack = await findDiskLack(stateDir);
     const answer = await findMember(cluster, signal).catch(() => undefined);
     isMemberDown = answer === undefined;
     // A standby can become active while its local etcd member is down. If the member does not respond, use its last known ID.
-    const memberOrAlone = answer ?? member;
+    const memberOrAlone = answer ?? memberId;
     if (memberOrAlone === 'alone') return true;
     const store = await writers.openStore();
     const enrolled =
-      member === undefined ? await enrolStandby(store, cluster, memberOrAlone, signal) : { member: memberOrAlone };
-    member = enrolled?.member;
+      memberId === undefined ? await enrolStandby(store, cluster, memberOrAlone, signal) : { member: memberOrAlone };
+    memberId = enrolled?.member;
     seenHead ??= enrolled?.seen;
-    if (member === undefined) return false;
-    const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
+    if (memberId === undefined) return false;
+    const facts = {
+      host: hostname(),
+      member: memberId,
+      ttlMs: RENEWALS.ttl * writerRenewMs,
+      settings: sharedSettings(cluster),
+    };
     const status = {
       canCapture: diskLack !== 'disk' && !isMemberDown,
       isInReserve: diskLack !== undefined,
@@ -71,12 +79,14 @@ export async function announceStandby(
   };
   while (!signal.aborted) {
     // Ignore errors here, because the active daemon reports failures of the store.
-    const isDone = await renew().catch(() => false);
-    const timeoutMs = (isDone && !isMemberDown ? RENEWALS.period : 1) * writerRenewMs;
+    const isRenewed = await renew().catch(() => false);
+    const timeoutMs = (isRenewed && !isMemberDown ? RENEWALS.period : 1) * writerRenewMs;
     const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
-    await pollUntil(async () => isDone && (hasNewHead() || diskLack !== (await findDiskLack(stateDir))), polling).catch(
-      () => undefined,
-    );
+    // Wait for the next renewal. It comes early if the record would change: a new revision was seen, or the disk's state differs.
+    await pollUntil(
+      async () => isRenewed && (hasNewHead() || diskLack !== (await findDiskLack(stateDir))),
+      polling,
+    ).catch(() => undefined);
   }
   const markStopped = async ({ record, atMs }: NonNullable<typeof written>): Promise<void> => {
     // The record expires at the same time as without this write.
@@ -112,10 +122,12 @@ async function enrolStandby(
   const records = await readStandbys(store, cluster.name, { signal });
   const own = records.find(({ host }) => host === hostname());
   if (own !== undefined || member === undefined) return { member: member ?? own?.member, seen: own?.seen };
+  // Do not enrol a host whose etcd has a different history than the backups.
   if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
   // A recreated container has a new host name, and leaves a standby record under its old name. So remove all other standby records for the
-  // same etcd member. Any standby that is still running will write its record again.
-  for (const { host } of records.filter((one) => one.member === member || !isOfOneMember(cluster))) {
+  // same etcd member, or all records if the member is not fixed.
+  // Any standby that is still running will write its record again.
+  for (const { host } of records.filter((one) => one.member === member || !hasFixedMember(cluster))) {
     await retireStandby(store, cluster.name, host).catch(() => undefined);
   }
   return { member };
@@ -125,6 +137,7 @@ async function enrolStandby(
  * Returns whether the first endpoint always leads to the same member. A DNS name, such as that of a Kubernetes Service, may lead to a
  * different member for each connection.
  */
-function isOfOneMember({ endpoints: [first = ''] }: ClusterSpec): boolean {
+function hasFixedMember({ endpoints: [first = ''] }: ClusterSpec): boolean {
+  // The pattern matches an IP address, as in `https://10.0.0.1:2379` or `[fd00::1]:2379`.
   return dialsOwnHost(first) || /(?:^|\/\/)(?:\[|[\d.]+(?::|$))/.test(first);
 }

@@ -40,12 +40,14 @@ export class Candidate {
   readonly #lastWriter: LastWriterCheck | undefined;
   readonly #takeover: TakeoverCheck;
   readonly #handover: Handover;
+  /** The number of consecutive polls that found no active daemon. */
   #vacantPolls = 0;
 
   constructor(options: CandidateOptions) {
     this.#options = options;
     this.#takeover = new TakeoverCheck(options);
     this.#handover = new Handover(options, findLack);
+    // Only a host with the data of a private NATS can have been the last writer, or have a backlog.
     if (options.hasExternalNats === true || !existsSync(privateStorePath(options.stateDir))) return;
     this.#lastWriter = new LastWriterCheck(options);
     this.backlog = new Backlog(options);
@@ -64,18 +66,20 @@ export class Candidate {
       const lastWriter = (await this.#lastWriter?.read()) ?? 'other';
       if (lastWriter === 'unconfirmed') return { lastWriter };
       situation.lastWriter = lastWriter;
+      // Once the backlog is uploaded, end the writer record that this host's previous daemon has left.
       if (this.backlog?.isDrained === true) await this.#lastWriter?.endRecord().catch(() => undefined);
-      const host = await this.#takeover.findActiveHost();
+      const activeHost = await this.#takeover.findActiveHost();
       await noteFastClock(stateDir, writers.clockAheadMs);
-      if (host === undefined) {
+      if (activeHost === undefined) {
         situation.successor = await this.#handover.findBetterStandby(this.#options).catch(() => undefined);
       }
-      this.#vacantPolls = host === undefined ? this.#vacantPolls + 1 : 0;
-      this.#noteHost(host ?? situation.successor);
+      this.#vacantPolls = activeHost === undefined ? this.#vacantPolls + 1 : 0;
+      this.#noteHost(activeHost ?? situation.successor);
     } catch (error) {
       this.#noteFailure(error);
     }
     const isDue = this.backlog?.isDue({ wroteLast: situation.lastWriter === 'this' }) === true;
+    // A host that is fenced, or cannot read its fence file, must not upload its backlog.
     const hasBacklog = isDue && (await orError(() => fenceFiles.readFencing())) === undefined;
     return { ...situation, vacantPolls: this.#vacantPolls, hasBacklog };
   }

@@ -33,10 +33,7 @@ export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' |
 type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYielded'> & { pollPeriodMs: number };
 
 const POLL_PERIOD_MS = 10_000;
-/**
- * While a daemon's uploads are paused, its poll interval is divided by this number. The daemon can then resume uploading before a standby
- * takes over.
- */
+/** A daemon whose uploads are paused polls this many times as often, so that it can resume before a standby takes over. */
 const PAUSED_POLL_DIVISOR = 5;
 const STORE_TIMEOUT_MS = 30_000;
 
@@ -85,10 +82,12 @@ async function standByWithHealth(term: Term): Promise<{ role: Role; candidate: C
   const metrics = createMetrics('etcd-ops');
   term.addMetrics?.(metrics);
   await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
+  // Until the candidate exists, `health` reports the start, or the error of an unreadable fence file.
   const onFailure = (error: unknown): void => void (health = () => failingHealth(error));
   const recalling = retryWhileFenceUnreadable(() => recallWriterId(term), { logger, signal, onFailure });
   const own = await recalling.catch((error: unknown) => {
     if (!signal.aborted) throw error;
+    // The process is stopping, so the ID is not needed.
     return '';
   });
   const candidate = new Candidate({ ...term, own });
@@ -96,10 +95,7 @@ async function standByWithHealth(term: Term): Promise<{ role: Role; candidate: C
   return { role: await standBy(candidate, term), candidate };
 }
 
-/**
- * Waits in the roles that need no running services: `standby`, and `draining` (uploading a leftover backlog). Returns the next role, which
- * does need the services.
- */
+/** Waits as `standby`, or as `draining` while a leftover backlog is uploaded. Returns the next role, which needs the services. */
 async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   const { cluster, logger, pollPeriodMs, clock, signal } = term;
   const { backlog } = candidate;
@@ -141,6 +137,7 @@ async function runDaemon(
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
   const storeTimeout = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
   // If this daemon never became active, keep its uploads paused during shutdown too. It must not upload the usual final delta.
+  // `own` is this daemon's writer ID, or '' until it is known. `saved` is the ID that was last written to the state directory.
   const state = { role: initialRole, isPaused: initialRole !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
@@ -159,6 +156,7 @@ async function runDaemon(
     return { rival, successor };
   };
   const poll = async (): Promise<void> => {
+    // The role `standby` means that the daemon is already stopping.
     if (state.role === 'standby') return;
     // Ignore write errors, because a full disk must not prevent this daemon from handing over.
     await noteWriterId().catch(() => undefined);
@@ -170,6 +168,7 @@ async function runDaemon(
       state.isPaused = false;
       return logTakeover(term);
     }
+    // The new role is `standby`: this daemon hands over to a successor, or steps down for a rival.
     const { rival, successor } = situation;
     state.hasYielded = !state.isPaused && successor !== undefined;
     if (state.hasYielded) {
@@ -183,15 +182,16 @@ async function runDaemon(
   // Errors of a poll are ignored: no decision is possible while the store is unreachable, and the services report the outage.
   const everyMs = (): number => (state.isPaused ? pollPeriodMs / PAUSED_POLL_DIVISOR : pollPeriodMs);
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
-  const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
+  const gotStopSignal = await term.run(daemon).catch((thrown: unknown) => {
     const error = firstFailure(thrown);
     // Ignore shutdown errors while handing over to a standby. On a full disk, NATS may hang. The services then do not stop in time, and the
     // watcher cannot release its lease on the repository.
     if (!state.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;
   });
-  if (isSignalled) return undefined;
+  if (gotStopSignal) return undefined;
   if (state.hasYielded) {
+    // End the lease now, so that the successor need not wait for it to expire.
     const record = { cluster: cluster.name, writer: state.own, signal: storeTimeout() };
     await endWriter(await writers.openStore(), record).catch(() => undefined);
   }

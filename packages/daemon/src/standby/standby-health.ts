@@ -48,6 +48,7 @@ export class StandbyHealth {
   /** Returns undefined while the store cannot be read. */
   read(): Promise<StandbyView | undefined> {
     if (monotonicMs(this.#clock) >= this.#dueMs) {
+      // `Infinity` prevents a second evaluation while this one runs.
       this.#dueMs = Infinity;
       this.#last = this.#judge();
     }
@@ -65,7 +66,7 @@ export class StandbyHealth {
   }
 }
 
-/** @throws EtcdOpsError STORE_..., CANCELLED. */
+/** Reads the facts about the backups and the members from the store and from etcd. */
 export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
   const signal = responseTimeout(TIMEOUT_MS);
   const cache = listingCacheOf(await writers.openStore(), spec.name);

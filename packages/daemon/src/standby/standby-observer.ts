@@ -17,10 +17,7 @@ import type { WriterPoll } from '@etcd-ops/writer';
 const READ_EVERY_MS = 20_000;
 const PROBE_EVERY_MS = 10_000;
 const TIMEOUT_MS = 5_000;
-/**
- * How long a failover may take after the active daemon has crashed. It is counted from the first time that daemon failed to renew its
- * lease.
- */
+/** How long a failover may take after a crash, counted from the first time that the active daemon failed to renew its lease. */
 const TAKEOVER_MS = 150_000;
 
 /**
@@ -34,10 +31,7 @@ export class StandbyObserver {
   readonly #etcd;
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
-  /**
-   * The time since which no daemon has been backing up the cluster, or undefined while a daemon is active. An outage of etcd or of the
-   * store resets this time.
-   */
+  /** Since when no daemon has been backing up the cluster, or undefined while one is. An outage of etcd or of the store resets it. */
   #unattendedSinceMs: number | undefined;
 
   constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
@@ -66,6 +60,7 @@ export class StandbyObserver {
       problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
     const sinceMs = this.#unattendedSinceMs;
+    // Another daemon is active, so only a loss of quorum is reported here.
     if (sinceMs === undefined) {
       // Skip the quorum check while the store is unreachable. Without the store, this standby cannot see whether the active daemon has
       // already sent an alert about the quorum.
@@ -75,6 +70,7 @@ export class StandbyObserver {
         quorumProblems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })),
       );
     }
+    // No daemon is active, so this standby reports the state of etcd and of the store itself.
     const nowMs = monotonicMs(this.#clock);
     problems.push(...judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }));
     const { refusal } = this.#writers;
@@ -82,6 +78,7 @@ export class StandbyObserver {
       problems.push({ id: 'not-stored', facts: { failure: { of: 'delta', ...failureOf(refusal) } } });
     }
     const findings = problems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true }));
+    // These problems explain why no standby has taken over. Without one, a failover that takes too long is reported as `no-daemon`.
     const isExplained = problems.some(({ id }) =>
       ['store-unreadable', 'not-stored', 'etcd-unreachable', 'no-quorum', 'quorum-unknown'].includes(id),
     );
@@ -96,6 +93,7 @@ export class StandbyObserver {
    */
   async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = monotonicMs(this.#clock);
+    // A cheap probe for a leader comes first. While the quorum is known to be lost, every call asks all members.
     if (!this.#hasNoQuorum) {
       if (nowMs < this.#probeDueMs) return [];
       this.#probeDueMs = nowMs + PROBE_EVERY_MS;
@@ -111,6 +109,7 @@ export class StandbyObserver {
   async #readWriters(): Promise<void> {
     const nowMs = monotonicMs(this.#clock);
     const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: responseTimeout(TIMEOUT_MS) });
+    // A daemon counts as active until it has missed the renewal of its lease.
     const isAttended = entries.some(
       (one) => one.record.state === 'writes' && renewalDueMs(one) > this.#writers.storeNowMs,
     );
@@ -122,6 +121,7 @@ export class StandbyObserver {
 export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<Assessment | undefined> {
   const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
+  // The result stands if the cluster was reached, at the configured endpoints or at other addresses.
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
   // Also query the member addresses that were saved with the backups. The query above falls back to those addresses only if a majority of
   // the members is running. But even one surviving member shows that etcd is not entirely down.

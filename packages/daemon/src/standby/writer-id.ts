@@ -13,7 +13,7 @@ import { discardBacklog, type DiscardOptions } from '../backlog/discard-backlog.
  * The file with the writer ID of the daemon that most recently ran on this host. After a crash, that daemon's lease on the repository is
  * still valid. The ID lets this host recognise the lease as its own, so it need not wait for the lease to expire.
  */
-const FILE = 'writer-id';
+const WRITER_ID_FILE = 'writer-id';
 const WRITER_ID = /^[0-9a-f]{16}$/;
 
 interface Host extends DiscardOptions {
@@ -27,7 +27,7 @@ interface Host extends DiscardOptions {
  */
 export async function recallWriterId(host: Host): Promise<string> {
   const { cluster, stateDir, fenceFiles, logger } = host;
-  const path = join(stateDir, FILE);
+  const path = join(stateDir, WRITER_ID_FILE);
   // If the directory cannot be created, the daemon that needs it reports the error.
   await makeDirectories(stateDir, 0o700).catch(() => undefined);
   if ((await fenceFiles.readRefusal()) !== undefined) {
@@ -46,6 +46,7 @@ export async function recallWriterId(host: Host): Promise<string> {
   // its ID only in that state file.
   const state = await fenceFiles.readState();
   if (state?.wrote?.host === hostname()) return state.writer;
+  // If the file does not exist, no ID was saved, so none can have been lost.
   if (saved === undefined) return '';
   // As a last resort, read the id from the private NATS, because a power failure may have emptied both files that store the id.
   await using privateBus = await openPrivateBus({ stateDir, logger }).catch(() => undefined);
@@ -53,5 +54,5 @@ export async function recallWriterId(host: Host): Promise<string> {
 }
 
 export async function saveWriterId(stateDir: string, writer: string): Promise<void> {
-  await writeFileAtomic(join(stateDir, FILE), Buffer.from(writer));
+  await writeFileAtomic(join(stateDir, WRITER_ID_FILE), Buffer.from(writer));
 }

@@ -32,10 +32,7 @@ export interface StoredConfiguration {
   denial?: EtcdOpsError;
 }
 
-/**
- * Reads the saved configuration of every cluster that has backups in a store.
- * @throws EtcdOpsError of the store.
- */
+/** Reads the saved configuration of every cluster that has backups in a store. */
 export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfiguration[]> {
   const found: StoredConfiguration[] = [];
   for (const folder of await listFolders(store, '')) {
@@ -56,10 +53,7 @@ export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfigu
   return found.toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
 }
 
-/**
- * Reads the configuration from one repository. Returns undefined if the folder has neither a cluster record nor a full snapshot.
- * @throws EtcdOpsError of the store.
- */
+/** Reads the configuration from one repository. Returns undefined if the folder has neither a cluster record nor a full snapshot. */
 export async function readStoredSpec(store: ObjectStore, cluster: string): Promise<StoredConfiguration | undefined> {
   try {
     const record = decodeClusterRecord(await store.get(clusterRecordKey(cluster), { bytesMax: RECORD_BYTES_MAX }));
@@ -88,7 +82,7 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
 
 /**
  * Returns whether the repository has a full snapshot. The folder may belong to another program and be huge, so it is not listed as a whole.
- * Only the subfolders that are named like a timeline are listed.
+ * Only the keys that begin with `t0`, as the folders of timelines do, are listed.
  */
 async function hasFull(store: ObjectStore, cluster: string): Promise<boolean> {
   const prefix = clusterPrefix(cluster);

@@ -28,7 +28,9 @@ export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores'])
     // Do not list a cluster that `cluster add` or the Kubernetes operator registered. It is normal that the fleet file does not have it.
     if (action === 'none' || (action === 'keep' && before?.spec?.managedBy === 'operator')) return [];
     const fields = before?.spec !== undefined && after !== undefined ? compareSpecs(before.spec, after) : [];
-    for (const { path, value } of after === undefined ? [] : (before?.unknown ?? [])) {
+    // A change replaces the whole stored spec, so its fields from a newer etcd-ops version are shown as removed.
+    const droppedFields = after === undefined ? [] : (before?.unknown ?? []);
+    for (const { path, value } of droppedFields) {
       fields.push({ path: path.map(String), before: value });
     }
     const consequences = [
@@ -49,6 +51,7 @@ async function explainCluster(
 ): Promise<LocalizedText[]> {
   const before = listed?.spec;
   if (before === undefined) {
+    // Without an old spec, the cluster is either registered with an unreadable spec, or new.
     if (after === undefined || listed !== undefined) {
       return [{ en: 'The registered configuration of this cluster cannot be read.', zh: '无法读取其已登记的配置。' }];
     }
@@ -56,6 +59,7 @@ async function explainCluster(
     return [{ en: `The backups go to ${location}.`, zh: `其备份写入 ${location}。` }];
   }
   if (after !== undefined) return await explainChange({ before, after, stores });
+  // From here on, the cluster is registered but is missing from the file.
   if (action === 'keep') {
     const location = describeStoreSpec(before.store);
     return [
@@ -72,6 +76,7 @@ async function explainCluster(
       zh: '它由 `cluster add` 或 `fleet rebuild` 登记，并非来自文件。',
     });
   }
+  // The primary store comes first, and then each destination.
   for (const { store } of [before, ...(before.destinations ?? [])]) {
     texts.push(...(await explainLeftBehind({ ...before, store }, stores)));
   }
@@ -126,16 +131,15 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
   for (const [before, steps] of Map.groupBy(scaled, (step) => step.before!.replicas)) {
     add('change', steps, [{ path: ['replicas'], before, after: replicas }], [explainReplicas(replicas)]);
   }
-  // Find the streams whose size changes because the user changed a cluster's `eventBytesMax`. The plan already shows that change under the
-  // cluster. If any other stream needs a new size, it must have been resized outside etcd-ops.
-  const resized = new Set(
+  // A changed `eventBytesMax` is already shown under its cluster. Any other stream with a wrong size was resized outside etcd-ops.
+  const resizedByUser = new Set(
     clusters
       .filter(({ before, after }) => before?.spec?.eventBytesMax !== after?.eventBytesMax)
       .map(({ name }) => name),
   );
   for (const step of streams) {
     const { name, before, after } = step;
-    if (before === undefined || before.bytesMax === after.bytesMax || resized.has(clusterOfStream(name) ?? '')) {
+    if (before === undefined || before.bytesMax === after.bytesMax || resizedByUser.has(clusterOfStream(name) ?? '')) {
       continue;
     }
     add(

@@ -21,10 +21,7 @@ const appliesFromNextTask: Explain = () => [
   },
 ];
 
-/**
- * For each field of a cluster's configuration, the function that explains what a change of that field means. The type makes the compiler
- * require an entry for every new field.
- */
+/** Explains the change of each field of a spec. The type makes the compiler require an entry for every new field. */
 const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Explain> = {
   endpoints: explainConnection,
   tls: explainConnection,
@@ -168,7 +165,7 @@ export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['s
   const stored = await stores.readBackups(spec);
   const count = stored && fullsAndDeltas(stored.fulls, stored.deltas);
   const location = describeStoreSpec(spec.store);
-  const keys = keyNames([...(stored?.recipients ?? []), await readFingerprints(spec)]);
+  const keys = describeKeys([...(stored?.recipients ?? []), await readFingerprints(spec)]);
   return [
     {
       en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${location}, but retention and test restores no longer apply to them. To restore these backups, pass their store to \`etcd-ops restore\`.`,
@@ -212,8 +209,9 @@ async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
   if (storeLocationKey(before.store) === storeLocationKey(after.store)) return await appliesFromNextTask(change);
   const location = describeStoreSpec(after.store);
+  // A destination that becomes the primary store changes from its own retention policy to that of the cluster.
   const promoted = before.destinations?.find(({ store }) => storeLocationKey(store) === storeLocationKey(after.store));
-  const isStillUsed =
+  const oldBecomesCopy =
     after.destinations?.some(({ store }) => storeLocationKey(store) === storeLocationKey(before.store)) === true;
   return [
     {
@@ -223,7 +221,7 @@ async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
     ...(promoted === undefined
       ? []
       : await explainRetention({ ...before, retention: promoted.retention }, after, stores)),
-    ...(isStillUsed ? [] : await explainLeftBehind(before, stores)),
+    ...(oldBecomesCopy ? [] : await explainLeftBehind(before, stores)),
   ];
 }
 
@@ -265,7 +263,9 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   const oldKeySets = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
   // A host that restores backups may have just one of the new decryption keys, and etcd-ops cannot tell which. So a backup still needs its
   // old key, unless each of the new keys can decrypt that backup.
-  const keys = keyNames(oldKeySets.filter((set) => newKeys.length === 0 || !newKeys.every((one) => set.includes(one))));
+  const keys = describeKeys(
+    oldKeySets.filter((set) => newKeys.length === 0 || !newKeys.every((one) => set.includes(one))),
+  );
   if (keys !== undefined) {
     texts.push({
       en: `Earlier backups still need the old key of ${keys.en}. Keep that key until those backups are deleted, and leave it installed on the restorer services.`,
@@ -287,7 +287,7 @@ async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly s
  * Lists the keys that are needed to decrypt all backups, in the form "A or B, and of C". Each entry of `sets` has the recipients for which
  * a group of backups was encrypted. The private key of any one of those recipients decrypts that group.
  */
-function keyNames(sets: readonly (readonly string[])[]): LocalizedText | undefined {
+function describeKeys(sets: readonly (readonly string[])[]): LocalizedText | undefined {
   const used = sets.filter((set) => set.length > 0);
   const joined = (or: string, and: string): string =>
     [...new Set(used.map((set) => set.toSorted().join(or)))].join(and);
@@ -329,6 +329,7 @@ async function explainRetention(
 async function explainDestinations(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
   const texts: LocalizedText[] = [];
+  // Returns the spec itself if `store` is its primary store, or else the destination with that store.
   const findStoreIn = (spec: ClusterSpec, store: ClusterSpec['store']) =>
     [spec, ...(spec.destinations ?? [])].find((one) => storeLocationKey(one.store) === storeLocationKey(store));
   for (const { store } of before.destinations ?? []) {

@@ -53,19 +53,21 @@ export class StoreInspector {
   /** Counts the backups that the old retention policy keeps and the new policy deletes. */
   countRemovals(before: RetainedStore, after: RetainedStore): Promise<StoredBackups | undefined> {
     return this.#read(after.store, async (store, signal) => {
-      const collect = ({ name: cluster, retention, timezone: timeZone }: RetainedStore) => {
+      const planGc = ({ name: cluster, retention, timezone: timeZone }: RetainedStore) => {
         const policy = retentionPolicyOf({ ...retention, timeZone });
         return planCollection({
           store,
           cluster,
           policy,
+          // Files that belong to no backup are not counted, so they never expire in this plan.
           orphanGraceMs: Infinity,
           graceMs: retention.graceMs,
           now: Date.now,
           signal,
         });
       };
-      const [old, next] = await Promise.all([collect(before), collect(after)]);
+      const [old, next] = await Promise.all([planGc(before), planGc(after)]);
+      // As in `readBackups`, an empty repository means "unknown".
       if (next.inventory.timelines.length === 0) return undefined;
       const removedAnyway = new Set(old.plan.remove.flatMap(({ keys }) => keys));
       const removed = next.plan.remove.filter(({ keys }) => !keys.some((key) => removedAnyway.has(key)));
@@ -81,6 +83,7 @@ export class StoreInspector {
       for (const name of (await listFolders(opened, '', { signal })).map(decodeClusterName)) {
         if (name === undefined || known.has(name)) continue;
         try {
+          // A folder is a repository only if it has a cluster record.
           await opened.get(clusterRecordKey(name), { bytesMax: RECORD_BYTES_MAX, signal });
           found.push(name);
         } catch (error) {
@@ -93,6 +96,7 @@ export class StoreInspector {
     });
   }
 
+  /** Opens the store for one query. Returns undefined if the query fails or times out, or if an earlier query of that store did. */
   async #read<T>(
     spec: StoreSpec,
     read: (store: ObjectStore, signal: AbortSignal) => Promise<T>,

@@ -6,10 +6,7 @@ import { readSpecs } from '../read-specs.ts';
 const CHECK_PERIOD_MS = 5_000;
 
 export interface KeepFleetOptions {
-  /**
-   * Applies the fleet file, and registers the `added` clusters again. Those clusters are not in the file: they were registered with
-   * commands such as `cluster add`.
-   */
+  /** Applies the fleet file, and registers the `added` clusters again, which came from commands such as `cluster add`. */
   setUp: (added: readonly ClusterSpec[]) => Promise<void>;
   /** Called for each failure. The failed work is retried at the next check. */
   onFailure: (error: unknown) => void;
@@ -23,7 +20,9 @@ export interface KeepFleetOptions {
  */
 export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<void> {
   const { setUp, onFailure, clock = systemClock, signal } = options;
+  // The added clusters are remembered while NATS is healthy, because they cannot be read once it has lost its data.
   let lastRead = { version: '', added: [] as ClusterSpec[] };
+  // `kept` means that NATS has its data. It is `suspect` after one check has found it empty, and `empty` after two.
   let state: 'kept' | 'suspect' | 'empty' = 'kept';
   const readState = async (): Promise<typeof state> => {
     try {
@@ -32,8 +31,7 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
       return 'kept';
     } catch (error) {
       if (!isStreamMissing(error)) throw error;
-      // Treat NATS as empty only after two checks in a row have found it empty. The delay gives a new installation time to run `apply`, and
-      // gives a lagging NATS node time to catch up.
+      // Waiting for a second check gives a new installation time to run `apply`, and gives a lagging NATS node time to catch up.
       return state === 'kept' ? 'suspect' : 'empty';
     }
   };
@@ -48,11 +46,9 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
   await repeatEvery(() => check().catch(onFailure), { everyMs: CHECK_PERIOD_MS, clock, atOnce: true, signal });
 }
 
-/**
- * Returns the clusters that commands have registered. Clusters of EtcdBackup resources are skipped, because the operator registers them
- * again.
- */
+/** Returns the clusters that commands have registered. Those of EtcdBackups are skipped, because the operator registers them again. */
 async function readAdded(bus: Bus): Promise<ClusterSpec[]> {
   const specs = (await readSpecs(bus)).flatMap(({ spec }) => spec ?? []);
+  // Both commands and EtcdBackups set `managedBy: 'operator'`.
   return specs.filter((spec) => spec.managedBy === 'operator' && backupOfCluster(spec) === undefined);
 }

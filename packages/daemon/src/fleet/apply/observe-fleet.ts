@@ -54,7 +54,8 @@ export async function observeFleet({ core, ops }: Accounts, desired: DesiredFlee
   const withRetries = <T>(read: () => Promise<T>): Promise<T> => retryRead(core, 'Reading the clusters', read);
   const listed = hasBucket ? await withRetries(() => readSpecs(core)) : [];
   const registered = new Set(listed.map(({ name }) => name));
-  const events = await observeStreams(core, (name) => {
+  // Read only the event streams that the plan may change: all if `replicas` is set, or else those of desired and unregistered clusters.
+  const eventStreams = await observeStreams(core, (name) => {
     const cluster = clusterOfStream(name);
     return (
       cluster !== undefined && (desired.replicas !== undefined || desiredNames.has(cluster) || !registered.has(cluster))
@@ -66,16 +67,18 @@ export async function observeFleet({ core, ops }: Accounts, desired: DesiredFlee
       // An unreadable spec is read again only for its error, which shows whether a newer version wrote it.
       if (one.spec === undefined) await withRetries(() => clusterSpecs(core).get(clusterKey(one.name)));
     } catch (error) {
+      // Omit a cluster of a newer version, unless the file wants to change it. Keep an invalid spec, so that the plan can replace it.
       if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN') && !desiredNames.has(one.name)) continue;
       if (!isEtcdOpsError(error, 'BUS_MESSAGE_INVALID')) throw error;
     }
     clusters.push(one);
   }
   const orphaned: string[] = [];
-  for (const [name, stream] of events) {
+  for (const [name, stream] of eventStreams) {
     streams.set(name, stream);
     const cluster = clusterOfStream(name)!;
     if (!hasBucket || desiredNames.has(cluster) || registered.has(cluster)) continue;
+    // A stream is orphaned only if the bucket still records that its cluster was deleted.
     if (await withRetries(() => clusterSpecs(core).wasDeleted(clusterKey(cluster)))) orphaned.push(name);
   }
   return {

@@ -62,12 +62,14 @@ export interface FleetPlan {
  * reserves `eventBytesMax` of JetStream storage. `unreservedBytes` is the storage that can still be reserved.
  */
 export function planFleet(observed: ObservedFleet, desired: DesiredFleet, unreservedBytes = Infinity): FleetPlan {
-  const plan = planWithDefault(observed, desired);
+  const plan = planSizes(observed, desired);
   if (plan.neededBytes <= unreservedBytes) return plan;
+  // Try the fallback sizes, but not one that is too small for the data that a stream already holds.
   for (const bytesMax of REDUCED_BYTES) {
-    const reduced = planWithDefault(observed, desired, bytesMax);
+    const reduced = planSizes(observed, desired, bytesMax);
     if (reduced.neededBytes <= unreservedBytes && reduced.overfull.length === plan.overfull.length) return reduced;
   }
+  // Nothing fits. Compute the size per cluster that would fit, for the error message.
   const clusterBytes = plan.clusters.reduce((sum, { after }) => sum + (after?.eventBytesMax ?? 0), 0);
   const bytesPerCluster = (clusterBytes - (plan.neededBytes - unreservedBytes)) / Math.max(1, desired.clusters.length);
   // Without any free storage, NATS may be above its limit by an unknown amount.
@@ -79,6 +81,7 @@ export function planFleet(observed: ObservedFleet, desired: DesiredFleet, unrese
 function peakReservation({ observed: { streams, clusters }, streams: steps }: FleetPlan): number {
   return [
     ...[...streams.core.values(), ...(streams.ops?.values() ?? [])].map(({ bytesMax }) => bytesMax),
+    // Without a connection to OPS, its streams count with their standard sizes. Unobserved event streams count with the size in their spec.
     ...(streams.ops === undefined ? fixedStreams('ops', { hasConsole: true }).values() : []),
     ...clusters.map(({ name, spec }) => (streams.core.has(eventsStream(name)) ? 0 : (spec?.eventBytesMax ?? 0))),
     ...steps.map(growthOf),
@@ -99,7 +102,8 @@ export function orphanedBytes({ orphaned, streams }: ObservedFleet): number {
   return orphaned.reduce((sum, name) => sum + releasableBytes(streams.core.get(name)!), 0);
 }
 
-function planWithDefault(observed: ObservedFleet, desired: DesiredFleet, reducedBytes?: number): FleetPlan {
+/** Builds one plan. With `reducedBytes`, clusters without an explicit `eventBytesMax` get that size instead of the default. */
+function planSizes(observed: ObservedFleet, desired: DesiredFleet, reducedBytes?: number): FleetPlan {
   const { core, ops } = observed.streams;
   const unsized = new Set(desired.unsized);
   const reduced: string[] = [];
@@ -112,11 +116,13 @@ function planWithDefault(observed: ObservedFleet, desired: DesiredFleet, reduced
     return { ...spec, eventBytesMax: reducedBytes };
   });
 
+  // Collect the desired size of each stream, by account. Without a connection to OPS, all fixed streams go into one account.
   const sizes = { ops: new Map<string, number>(), core: new Map<string, number>() };
   if (desired.fixed !== undefined) {
     sizes.core = ops === undefined ? fixedStreams('all', desired.fixed) : fixedStreams('core', { hasConsole: false });
     if (ops !== undefined) sizes.ops = fixedStreams('ops', desired.fixed);
   }
+  // An existing stream keeps its size if no size is desired for it, or if a newer etcd-ops version has set it up.
   for (const account of ['ops', 'core'] as const) {
     for (const [name, { bytesMax, isOfLaterVersion }] of observed.streams[account] ?? []) {
       if (isOfLaterVersion || !sizes[account].has(name)) sizes[account].set(name, bytesMax);

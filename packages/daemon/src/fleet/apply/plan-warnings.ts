@@ -15,10 +15,7 @@ import type { FleetPlan } from './plan-fleet.ts';
 
 const READS_MAX = 16;
 
-/**
- * Backups in a fleet's store whose clusters are neither registered nor known to be removed. NATS may have lost the configurations of these
- * clusters.
- */
+/** Backups in a fleet's store whose clusters are neither registered nor known to be removed. NATS may have lost their specs. */
 export interface Unregistered {
   store: StoreSpec;
   clusters: string[];
@@ -31,6 +28,7 @@ export async function findUnregistered(
   inspector: StoreInspector,
 ): Promise<{ unregistered: Unregistered[]; warnings: LocalizedText[] }> {
   const known = new Set(clusters.map(({ name }) => name));
+  // The stores of the desired clusters, without duplicates.
   const stores = [
     ...new Map(
       clusters.flatMap(({ after }) => (after === undefined ? [] : [[storeLocationKey(after.store), after.store]])),
@@ -40,14 +38,17 @@ export async function findUnregistered(
   const hasBucket = observed.streams.core.has(bucketStream(CLUSTERS_BUCKET));
   const unregistered: Unregistered[] = [];
   const warnings: LocalizedText[] = [];
-  const listed = await fetchAll(stores, (store) => inspector.listOthers(store, known), { readsAhead: READS_MAX });
+  const othersByStore = await fetchAll(stores, (store) => inspector.listOthers(store, known), {
+    readsAhead: READS_MAX,
+  });
   for (const [index, store] of stores.entries()) {
     const names: string[] = [];
-    for (const name of listed[index] ?? []) {
+    for (const name of othersByStore[index] ?? []) {
       if (!hasBucket || !(await clusterSpecs(bus).wasDeleted(clusterKey(name)))) names.push(name);
     }
     if (names.length > 0) unregistered.push({ store, clusters: names });
-    if (listed[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
+    // `undefined` means that the store could not be read. That needs no warning if a registered cluster already uses the store.
+    if (othersByStore[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
     const location = describeStoreSpec(store);
     warnings.push({
       en: `${location} cannot be read from this host, so it is unknown whether the store works and what it contains.`,
@@ -84,6 +85,7 @@ export function natsWarnings(
   const hasOneReplica =
     requestedReplicas === undefined &&
     (replicas === 1 || [...core.values(), ...(ops?.values() ?? [])].some((one) => one.replicas === 1));
+  // The remaining warnings apply only to a NATS with several nodes.
   if (bus.nc.info?.cluster === undefined) return warnings;
   if (hasOneReplica) {
     warnings.push({
@@ -100,10 +102,7 @@ export function natsWarnings(
   return warnings;
 }
 
-/**
- * Warns about settings in the fleet file that `apply` ignores. They configure a process instead of a cluster, so they are not passed to the
- * services through NATS.
- */
+/** Warns about settings in the fleet file that `apply` ignores, because they configure a process and are not passed through NATS. */
 export function ignoredSettings({ version: _version, nats: _nats, ...others }: Fleet['settings']): LocalizedText[] {
   const names = Object.keys(others);
   if (names.length === 0) return [];

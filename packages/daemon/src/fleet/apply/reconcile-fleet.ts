@@ -24,10 +24,7 @@ import { requireNatsCapacity } from './refusals.ts';
 import { planWithinCapacity, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
-/**
- * The base pause after a conflict with a concurrent `apply`. The actual pause is random and grows with each conflict, so that one of the
- * two runs eventually succeeds.
- */
+/** The base pause after a conflict with a concurrent `apply`. The actual pause is random and grows, so that one run succeeds. */
 const CONFLICT_PAUSE_MS = 500;
 
 export interface ClusterChanges {
@@ -44,8 +41,7 @@ export interface ReconcileHooks {
 }
 
 /**
- * Repeats the five steps that are listed at the top of this file until the observed state equals the desired state, and returns the changed
- * clusters.
+ * Repeats the five steps above until the observed state equals the desired state, and returns the changed clusters.
  * @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other processes keep changing the fleet.
  */
 export async function reconcileFleet(
@@ -53,22 +49,24 @@ export async function reconcileFleet(
   desired: DesiredFleet,
   hooks: ReconcileHooks = {},
 ): Promise<ClusterChanges> {
-  const done = new Map<string, ClusterStep>();
+  const applied = new Map<string, ClusterStep>();
   for (let round = 1; ; round++) {
     const plan = await reserveFleet(accounts, desired, hooks);
     await hooks.onReserved?.();
-    const revisions = new Map<string, number>();
+    const writtenRevisions = new Map<string, number>();
     for (const step of plan.clusters.filter(isWrite)) {
       const revision = await writeSpec(accounts.core, step);
+      // Another process has changed the spec, so the rest of this plan is out of date.
       if (revision === undefined) break;
-      revisions.set(step.name, revision);
-      if (!done.has(step.name)) done.set(step.name, step);
+      writtenRevisions.set(step.name, revision);
+      if (!applied.has(step.name)) applied.set(step.name, step);
     }
     const remaining = planFleet(await observeFleet(accounts, desired), desired);
     // A spec that still has the revision that this round wrote is done. A removed spec has the revision 0 here.
     const pendingStep =
-      remaining.clusters.find((step) => isWrite(step) && step.before?.revision !== (revisions.get(step.name) ?? 0)) ??
-      remaining.streams[0];
+      remaining.clusters.find(
+        (step) => isWrite(step) && step.before?.revision !== (writtenRevisions.get(step.name) ?? 0),
+      ) ?? remaining.streams[0];
     if (pendingStep === undefined) {
       // The sizes and replicas of the streams are correct by now. Update their other settings too, which may be outdated if an earlier
       // etcd-ops version created the stream.
@@ -76,17 +74,14 @@ export async function reconcileFleet(
         if (after !== undefined) await ensureEventStream(accounts.core, name, { bytesMax: after.eventBytesMax });
       }
       await releaseRemovedStreams(accounts.core);
-      return changesOf([...done.values()]);
+      return changesOf([...applied.values()]);
     }
     if (round === ROUNDS_MAX) throw keepsChanging(pendingStep.name);
     await delay((0.5 + Math.random()) * CONFLICT_PAUSE_MS * round);
   }
 }
 
-/**
- * Reads the fleet's state, lets the caller review the plan, and reserves storage for the streams. Returns that plan.
- * @throws NatsCapacityError
- */
+/** Reads the fleet's state, lets the caller review the plan, reserves storage or throws NatsCapacityError, and returns the plan. */
 export async function reserveFleet(
   accounts: Accounts,
   desired: DesiredFleet,
@@ -99,6 +94,7 @@ export async function reserveFleet(
     const refused = await reserveStreams(accounts, plan);
     if (refused === undefined) return plan;
     if (round === ROUNDS_MAX) throw keepsChanging('NATS');
+    // JetStream had less storage than measured, and the streams were rolled back. Plan again with the storage that it really had.
     plan = planFleet(plan.observed, desired, refused.unreservedBytes);
   }
 }
@@ -117,6 +113,7 @@ async function writeSpec(bus: Bus, { name, before, after }: ClusterStep): Promis
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if (after === undefined) return (await specs.delete(key, before?.revision)) ? 0 : undefined;
   if (before === undefined) {
+    // A removed cluster of the same name may have left its state in NATS.
     await forgetRemovedCluster(bus, name);
     return await specs.create(key, after);
   }

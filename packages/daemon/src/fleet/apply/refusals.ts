@@ -12,10 +12,7 @@ export class NatsCapacityError extends EtcdOpsError {
   }
 }
 
-/**
- * Rejects a plan whose streams need more storage than JetStream can reserve.
- * @throws NatsCapacityError, whose remedy suggests only sizes that fit.
- */
+/** Throws NatsCapacityError if the streams need more storage than JetStream can reserve. The remedy suggests only sizes that fit. */
 export function requireNatsCapacity({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
   const { unreservedBytes, limitBytes, fittingBytes } = shortage;
@@ -46,10 +43,7 @@ export function requireNatsCapacity({ shortage, neededBytes, clusters }: FleetPl
   );
 }
 
-/**
- * Rejects a plan in which a stream holds more data than its new size limit allows.
- * @throws NatsCapacityError, because the smaller stream would drop changes.
- */
+/** Throws NatsCapacityError if a stream holds more data than its new size limit allows, because it would then drop changes. */
 export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
   if (overfull.length === 0) return;
   const usage = overfull.map(({ cluster, bytes }) => `${cluster} (${formatBytes(bytes)})`).join(', ');

@@ -36,16 +36,17 @@ export async function planWithinCapacity(
   if (plan.streams.length > 0 && orphanedBytes(plan.observed) === 0 && (await checkOverReserved(accounts.core))) {
     return planFleet(plan.observed, desired, OVER_RESERVED);
   }
+  // Measure the free storage, and plan again for as long as concurrent changes alter the storage that the plan needs.
   for (let count = 1; plan.neededBytes > 0; count++) {
     const unreservedBytes = await measureUnreservedBytes(accounts.core, plan.neededBytes, plan.replicas);
     if (unreservedBytes === undefined) return { ...plan, isCapacityUnknown: true };
     if (unreservedBytes >= plan.neededBytes) break;
     // The storage may be short because a concurrent `apply` has just created the same streams. So read the state and plan again.
-    const again = planFleet(await observeFleet(accounts, desired), desired);
-    if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX) {
-      return planFleet(again.observed, desired, unreservedBytes);
+    const replanned = planFleet(await observeFleet(accounts, desired), desired);
+    if (replanned.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX) {
+      return planFleet(replanned.observed, desired, unreservedBytes);
     }
-    plan = again;
+    plan = replanned;
   }
   return plan;
 }
@@ -61,7 +62,7 @@ export async function reserveStreams(
 ): Promise<{ unreservedBytes: number } | undefined> {
   if (observed.orphaned.length > 0) await releaseRemovedStreams(accounts.core);
   const done: StreamStep[] = [];
-  for (const step of streams.toSorted((freeBytes, right) => rankOf(freeBytes) - rankOf(right))) {
+  for (const step of streams.toSorted((left, right) => rankOf(left) - rankOf(right))) {
     try {
       await ensureStreamSize(accounts[step.account]!, step.name, step.after);
       done.push(step);
@@ -79,8 +80,10 @@ export async function reserveStreams(
         // streams that were not rolled back.
         throw error;
       }
+      // NATS refuses to shrink a stream only if its streams have already reserved more than its limit.
       if (isOverCapacity(error) && growthOf(step) < 0) return { unreservedBytes: OVER_RESERVED };
       if (!isFull) throw error;
+      // Add the storage that the rollback has freed. Subtract that of the orphaned streams, because the plan already counts it as a gain.
       return {
         unreservedBytes: Math.max(
           0,
@@ -95,15 +98,13 @@ export async function reserveStreams(
   return undefined;
 }
 
-/**
- * Returns the sort order of a step. Steps that shrink a stream come first, to free storage. Steps that remove replicas come at the end,
- * when everything else has succeeded.
- */
+/** Ranks the steps. Shrinking a stream comes first, to free storage. Removing replicas comes last, when all else has succeeded. */
 function rankOf(step: StreamStep): number {
   if (growthOf(step) < 0) return 0;
   return step.after.replicas < (step.before?.replicas ?? 0) ? 2 : 1;
 }
 
+/** Gives a stream its previous size again. A new event stream is deleted instead, provided that it has never had a message. */
 async function rollBackStep(bus: Bus, { name, before }: StreamStep): Promise<void> {
   if (before !== undefined) return await ensureStreamSize(bus, name, before);
   const cluster = clusterOfStream(name);
