@@ -12,10 +12,7 @@ export interface EtcdAccess {
   /** The members recorded in the backups. They are the fallback if the cluster cannot be reached through `endpoints`. */
   recorded?: RecordedCluster | undefined;
   tls?: EtcdTlsAccess;
-  /**
-   * The etcd user that captures changes. It needs read permission on all keys, and is also used for maintenance calls if `maintenanceAuth`
-   * is not set.
-   */
+  /** The etcd user that captures changes. It must be able to read all keys. Without `maintenanceAuth`, it also does maintenance. */
   auth?: EtcdAuth;
   /**
    * The etcd user for snapshots, HashKV, defragmentation and auth status. It needs the role `root`. If `auth` is not set, this user makes
@@ -26,10 +23,7 @@ export interface EtcdAccess {
   connectTimeoutMs?: number;
   /** Timeout for calls that etcd answers at once; default 10 s. */
   requestTimeoutMs?: number;
-  /**
-   * Called for problems that need attention but do not fail a call, such as new TLS files that cannot be used, or an endpoint that belongs
-   * to another cluster.
-   */
+  /** Called for problems that do not fail a call, such as unusable new TLS files, or an endpoint that belongs to another cluster. */
   onWarning?: ((error: EtcdOpsError) => void) | undefined;
 }
 
@@ -60,7 +54,7 @@ export interface EtcdAddress {
   socketPath?: string;
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID naming the endpoint. */
+/** Parses an endpoint, and decides whether it uses TLS. Throws CONFIG_INVALID with the endpoint's name. */
 export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined): EtcdAddress {
   const secureByDefault =
     tls !== undefined && Object.values(tls).some((value) => value !== undefined && value !== false);
@@ -89,6 +83,7 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
   const port = url.port === '' ? (url.protocol === 'https:' ? '443' : '80') : url.port;
   const target = `${url.hostname}:${port}`;
   const route = routeOf(url.href);
+  // A routed address is reached through the local socket of a tunnel, without TLS.
   if (route !== undefined) return { endpoint, target, secure: false, socketPath: route.socketPath };
   return { endpoint, target, secure: url.protocol === 'https:' };
 }

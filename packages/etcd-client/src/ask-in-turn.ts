@@ -24,6 +24,7 @@ export async function askInTurn<Asked, Answer>(
   const cancel = (): void => asking.abort(signal?.reason);
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel, { once: true });
+  // The requests that are still open, by their turn. Their promises never reject.
   const pending = new Map<
     number,
     Promise<{ turn: number; given: { answer: Answer } } | { turn: number; error: unknown }>
@@ -39,6 +40,7 @@ export async function askInTurn<Asked, Answer>(
     for (let turn = 0; turn < candidates.length || pending.size > 0;) {
       if (turn < candidates.length) begin(turn++);
       const next = Promise.race(pending.values());
+      // While candidates remain, wait only for `patienceMs`. `settled` is undefined if that time has passed.
       const settled = await (turn < candidates.length ? answerWithin(next, patienceMs) : next);
       if (settled === undefined) continue;
       pending.delete(settled.turn);

@@ -18,10 +18,7 @@ export const OTHERS_MS_MAX = 1_000;
 
 export interface ConnectOptions {
   signal?: AbortSignal | undefined;
-  /**
-   * Maximum wait for the other members after the first answer; default 1 s. Callers that must check that all members belong to one cluster
-   * wait longer.
-   */
+  /** The longest wait for the other members after the first answer; default 1 s. A check that all are one cluster needs longer. */
   othersMsMax?: number;
 }
 
@@ -43,6 +40,7 @@ export async function askAll<Member extends { readonly endpoint: string }, Answe
       timer ??= new ResponseTimer(() => cancelLate.abort(), othersMsMax);
       return answer;
     } catch (error) {
+      // Only a call that `cancelLate` has ended is reported as unreachable. Other errors, and the caller's cancellation, stay as they are.
       if (!cancelLate.signal.aborted || signal?.aborted === true) throw error;
       const message = `${member.endpoint}: no answer within ${othersMsMax / 1_000} s after another member answered`;
       throw new EtcdOpsError('ETCD_UNREACHABLE', { message, cause: error, facts: { endpoint: member.endpoint } });

@@ -20,6 +20,7 @@ export function findUnreadableTlsFile({ endpoints, tls = {} }: EtcdAccess): stri
   if (!endpoints.some((endpoint) => parseEndpoint(endpoint, tls).secure)) return undefined;
   return [tls.caFile, tls.certFile, tls.keyFile].find((path) => {
     try {
+      // Without O_NONBLOCK, opening a FIFO would block.
       if (path !== undefined) closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
       return false;
     } catch {
@@ -36,10 +37,12 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
   try {
     const { cert } = readTlsFiles(tls);
     const material = new TlsFiles(tls).newest;
-    const limited = AbortSignal.any([signal, responseTimeout(connectTimeoutMs)]);
-    const served = (await Promise.all(secure.map((address) => fetchServerExpiries(address, material, limited)))).flat();
+    const connectSignal = AbortSignal.any([signal, responseTimeout(connectTimeoutMs)]);
+    const served = (
+      await Promise.all(secure.map((address) => fetchServerExpiries(address, material, connectSignal)))
+    ).flat();
     if (cert === undefined) return served;
-    return [{ certificate: 'client', endpoint: '', endMs: endOf(new X509Certificate(cert)) }, ...served];
+    return [{ certificate: 'client', endpoint: '', endMs: expiryMs(new X509Certificate(cert)) }, ...served];
   } catch (error) {
     if (isEtcdOpsError(error)) return [];
     throw error;
@@ -77,16 +80,17 @@ async function fetchServerExpiries(
     for (let next = chain[0]!.issuerCertificate; next && !chain.includes(next); next = next.issuerCertificate) {
       chain.push(next);
     }
-    const [server, ...issuers] = chain.map(({ raw }) => endOf(new X509Certificate(raw)));
+    const [server, ...issuers] = chain.map(({ raw }) => expiryMs(new X509Certificate(raw)));
     const ends: CertificateEnd[] = [{ certificate: 'server', endpoint, endMs: server! }];
     return issuers.length === 0 ? ends : [...ends, { certificate: 'ca', endpoint, endMs: Math.min(...issuers) }];
   } catch {
     return [];
   } finally {
+    // The empty listener keeps a late socket error from being unhandled.
     socket.on('error', () => {}).destroy();
   }
 }
 
-function endOf({ validToDate }: X509Certificate): number {
+function expiryMs({ validToDate }: X509Certificate): number {
   return validToDate.getTime();
 }

@@ -39,13 +39,15 @@ export async function compareHistory(
       created: (headerRevision) => {
         if (headerRevision < revision) settled.resolve('other');
       },
-      row: (main, tombstone, value) => {
-        isRevisionComplete ||= main > revision;
-        if (isRevisionComplete || main < revision) return;
-        const keyBytes = writeRevisionKey(key, 0, main, digest.rowCount, tombstone);
+      row: (rowRevision, tombstone, value) => {
+        // Hash only the rows of `revision`, each with the key under which etcd stores it. The first later row shows that all were seen.
+        isRevisionComplete ||= rowRevision > revision;
+        if (isRevisionComplete || rowRevision < revision) return;
+        const keyBytes = writeRevisionKey(key, 0, rowRevision, digest.rowCount, tombstone);
         digest.update(key.subarray(0, keyBytes), value.view());
       },
       batch: (complete) => {
+        // `complete` is false if the last revision continues in the next response.
         isRevisionComplete ||= complete && digest.rowCount > 0;
         if (isRevisionComplete) watch.cancel();
       },
@@ -53,8 +55,7 @@ export async function compareHistory(
     },
   });
   void watch.closed.then(() => {
-    // If the watch's first events belong to a later revision, the outcome is unknown. A compaction may have removed all events of the
-    // requested revision.
+    // Without rows of the requested revision, the outcome is unknown, because a compaction may have removed them.
     if (!isRevisionComplete || digest.rowCount === 0) settled.resolve('unknown');
     else settled.resolve(digestFits(recorded, digest.hex()) ? 'same' : 'other');
   });

@@ -115,8 +115,8 @@ export class EtcdCluster implements AsyncDisposable {
   async chooseForSnapshot({ allowStale = false, among, ...options }: PickOptions = {}): Promise<SnapshotChoice> {
     const callOptions = this.#withTimeout(options);
     const failures: unknown[] = [];
-    const answers = await askAll(this.#among(among), callOptions, async (member, inTime) => {
-      return { member, status: await member.status(inTime) };
+    const answers = await askAll(this.#among(among), callOptions, async (member, askOptions) => {
+      return { member, status: await member.status(askOptions) };
     });
     for (const answer of answers) {
       if (answer.status === 'fulfilled') continue;
@@ -126,19 +126,24 @@ export class EtcdCluster implements AsyncDisposable {
     const reached = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     const alarms = await this.#alarmsAmong(reached, callOptions);
     let candidates = orderForSnapshot(reached, alarms);
+    // While a corruption alarm is active, trust only the members whose data agrees with a majority of the voters.
     if (isAnyoneCorrupt(alarms) && candidates.length > 0) {
       candidates = await membersInMajority(candidates, await this.#voterCount(callOptions), options);
     }
     const reason = candidates.length === 0 ? whyNoneMayServe(reached, alarms) : undefined;
     if (reason !== undefined) throw reason;
-    const readBy = async ({ member, status }: SnapshotCandidate, signal: AbortSignal): Promise<SnapshotChoice> => {
+    const confirmUpToDate = async (
+      { member, status }: SnapshotCandidate,
+      signal: AbortSignal,
+    ): Promise<SnapshotChoice> => {
       const { revision } = await member.linearizableRead({ ...callOptions, signal });
       return { member, status, headRevision: revision, stale: false };
     };
     const onFailure = (error: unknown): void => void failures.push(error);
     const { signal } = callOptions;
-    const confirmed = await askInTurn(candidates, readBy, { patienceMs: OTHERS_MS_MAX, signal, onFailure });
+    const confirmed = await askInTurn(candidates, confirmUpToDate, { patienceMs: OTHERS_MS_MAX, signal, onFailure });
     if (confirmed !== undefined) return confirmed.answer;
+    // No candidate could confirm that it is up to date.
     const newest = candidates.toSorted((left, right) => right.status.revision - left.status.revision)[0];
     if (allowStale && newest !== undefined) return { ...newest, headRevision: newest.status.revision, stale: true };
     throw noMember('no member can serve a snapshot', failures);
@@ -149,11 +154,12 @@ export class EtcdCluster implements AsyncDisposable {
    * that request is refused or there is no quorum, the alarms are parsed from the error texts of the Status responses.
    */
   async #alarmsAmong(reached: readonly SnapshotCandidate[], options: CallOptions): Promise<EtcdAlarm[]> {
-    const named = alarmsInStatus(reached.map(({ status }) => status));
-    if (named.length === 0) return [];
-    return await this.alarms({ ...options, timeoutMs: OTHERS_MS_MAX }).catch(() => named);
+    const fromStatus = alarmsInStatus(reached.map(({ status }) => status));
+    if (fromStatus.length === 0) return [];
+    return await this.alarms({ ...options, timeoutMs: OTHERS_MS_MAX }).catch(() => fromStatus);
   }
 
+  /** Counts the voting members. If the member list cannot be read, each endpoint counts as one. */
   async #voterCount(options: CallOptions): Promise<number> {
     const members = await this.memberList(options).catch(() => undefined);
     return members?.filter(({ isLearner }) => !isLearner).length ?? this.#members.length;
@@ -183,10 +189,7 @@ export class EtcdCluster implements AsyncDisposable {
     }
   }
 
-  /**
-   * Returns the permissions that the etcd users are missing. Each permission is tested once, on one member.
-   * @throws EtcdOpsError if no member answers.
-   */
+  /** Returns the permissions that the etcd users are missing. Each is tested once, on one member. Throws if no member answers. */
   async checkRights(options: CallOptions = {}): Promise<MissingRight[]> {
     return await checkRights(await this.#anyMember(options), this.#withTimeout(options));
   }
@@ -198,7 +201,7 @@ export class EtcdCluster implements AsyncDisposable {
    */
   async authState(options: CallOptions = {}): Promise<AuthAnswer> {
     const reader = new AuthReader(this.access);
-    return await this.#firstAnswer(async (member, inTime) => await reader.read(member, inTime), options);
+    return await this.#firstAnswer(async (member, askOptions) => await reader.read(member, askOptions), options);
   }
 
   async #anyMember(options: CallOptions): Promise<EtcdMember> {
@@ -212,10 +215,7 @@ export class EtcdCluster implements AsyncDisposable {
     }, options);
   }
 
-  /**
-   * Warns about an endpoint that belongs to another cluster. The other members stay in use, because one reassigned endpoint must not stop
-   * the backup.
-   */
+  /** Warns about an endpoint of another cluster. The other members stay in use, so that one reassigned endpoint stops no backup. */
   #warnOfForeignCluster(error: unknown): void {
     if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) this.access.onWarning?.(error);
   }
@@ -235,6 +235,7 @@ export class EtcdCluster implements AsyncDisposable {
     const failures: unknown[] = [];
     const onFailure = (error: unknown): void => {
       this.#warnOfForeignCluster(error);
+      // An error that every member would return ends the request.
       if (!isEtcdOpsError(error) || !(error.retriable || MEMBER_SPECIFIC_CODES.includes(error.code))) throw error;
       failures.push(error);
     };

@@ -29,15 +29,9 @@ import {
 } from './wire/requests.ts';
 import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm } from './wire/responses.ts';
 
-/**
- * The initial number of keys per request. It is below etcd's default `--max-txn-ops` of 128. The client halves the number whenever a
- * response is too large.
- */
+/** The initial number of keys per request, below etcd's default `--max-txn-ops` of 128. It is halved if a response is too large. */
 const KEYS_PER_REQUEST = 100;
-/**
- * The target size of a page in `scan`. Value sizes can vary widely within a range, so `scan` uses each page to estimate how many keys to
- * request for the next page.
- */
+/** The target size of a page. Value sizes vary widely, so each page is used to estimate how many keys to request for the next. */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
 const PAGE_NAMES_MAX = 10_000;
@@ -76,7 +70,7 @@ export class EtcdKeys implements Disposable {
     for (const connection of this.#connections) connection[Symbol.dispose]();
   }
 
-  /** Reads the given keys, now or at a revision, and returns those that exist. */
+  /** Reads the given keys, and returns those that exist. The revision 0 means the current revision. */
   async read(keys: readonly Uint8Array[], revision = 0): Promise<FoundKey[]> {
     const found: FoundKey[] = [];
     for await (const page of this.readPages(keys, revision)) found.push(...page);
@@ -85,17 +79,22 @@ export class EtcdKeys implements Disposable {
 
   /** Works like `read`, but yields the result of each request separately. */
   async *readPages(keys: readonly Uint8Array[], revision = 0): AsyncGenerator<FoundKey[], void, undefined> {
-    let sizeMax = KEYS_PER_REQUEST;
-    for (let start = 0, size = sizeMax; start < keys.length;) {
-      const questions = keys.slice(start, start + size).map((key) => ({ key, revision }));
-      const answer = await this.#unlessTooLarge(() => this.#call('KV', 'Txn', encodeRanges(questions)), size);
+    let countMax = KEYS_PER_REQUEST;
+    for (let start = 0, keyCount = countMax; start < keys.length;) {
+      const questions = keys.slice(start, start + keyCount).map((key) => ({ key, revision }));
+      const answer = await this.#unlessTooLarge(() => this.#call('KV', 'Txn', encodeRanges(questions)), keyCount);
       if (answer === undefined) {
-        size = sizeMax = Math.ceil(size / 2);
+        // The request was too large. Halve it, and never exceed that number again.
+        keyCount = countMax = Math.ceil(keyCount / 2);
         continue;
       }
       yield decodeTransaction(answer).ranges.flatMap((range) => range.keys);
-      start += size;
-      size = Math.max(1, Math.min(sizeMax, size * 2, Math.floor((size * PAGE_BYTES) / (answer.length + 1))));
+      start += keyCount;
+      // Aim at `PAGE_BYTES`, but at most double the number of keys. The `+ 1` avoids a division by zero.
+      keyCount = Math.max(
+        1,
+        Math.min(countMax, keyCount * 2, Math.floor((keyCount * PAGE_BYTES) / (answer.length + 1))),
+      );
     }
   }
 
@@ -114,10 +113,12 @@ export class EtcdKeys implements Disposable {
     prefix: Uint8Array,
     { keysOnly = false, revision = 0, from = prefix, valuesMax = PAGE_KEYS_MAX } = {},
   ): AsyncGenerator<FoundKey[], void, undefined> {
+    // `scope.to` is the end of the range to request. It is closer than the end of the prefix while the scope is narrowed.
     const scope = new PageScope(prefixRange(prefix).to);
     const limitMax = keysOnly ? PAGE_NAMES_MAX : valuesMax;
     let key = from.length === 0 ? LOWEST_KEY : Buffer.from(from);
     for (let limit = keysOnly ? PAGE_NAMES_MAX : KEYS_PER_REQUEST; ;) {
+      // As `rangeEnd`, `LOWEST_KEY` means "to the last key". `page` is undefined if the response was too large.
       const page = await this.#range({ key, rangeEnd: scope.to ?? LOWEST_KEY, limit, keysOnly, revision });
       if (page === undefined) {
         limit = Math.ceil(limit / 2);
@@ -127,12 +128,14 @@ export class EtcdKeys implements Disposable {
       if (keys.length > 0) yield keys;
       const last = keys.at(-1);
       if (!more || last === undefined) {
+        // The requested range is finished. Continue behind it, unless it was the whole rest of the prefix.
         key = Buffer.from(scope.to ?? LOWEST_KEY);
         if (!scope.widen({ wasEmpty: last === undefined })) return;
         continue;
       }
       key = keyAfter(last.key);
       if (count > COUNTED_KEYS_MAX) scope.narrow(keys[0]!.key, last.key);
+      // Aim at `PAGE_BYTES`, but at most double the limit. The sum starts at 1 to avoid a division by zero.
       const bytes = keys.reduce((sum, found) => sum + found.key.length + found.value.length, 1);
       limit = Math.max(1, Math.min(limitMax, limit * 2, Math.floor((keys.length * PAGE_BYTES) / bytes)));
     }
@@ -162,16 +165,16 @@ export class EtcdKeys implements Disposable {
         return { outcome: 'too-large', revision: 0 };
       }
       if (LEASE_GONE.test(error.message)) return { outcome: 'no-lease', revision: 0 };
-      throw explainFull(error);
+      throw explainNoSpace(error);
     }
   }
 
-  /** @returns the id of a new lease. */
+  /** Creates a lease, and returns its ID. Without `id`, etcd chooses the ID. */
   async grantLease(ttlSeconds: number, id?: bigint): Promise<bigint> {
     try {
       return decodeLeaseGrant(await this.#call('Lease', 'LeaseGrant', encodeLeaseGrant(ttlSeconds, id)));
     } catch (error) {
-      throw explainFull(error);
+      throw explainNoSpace(error);
     }
   }
 
@@ -213,7 +216,8 @@ export class EtcdKeys implements Disposable {
 
   /** Opens a watch on the endpoint that this client currently uses. */
   watch(options: WatchOptions): Watch {
-    return new Watch(this.#connections[this.#current]!, options, () => {});
+    const acceptAnyCluster = (): void => {};
+    return new Watch(this.#connections[this.#current]!, options, acceptAnyCluster);
   }
 
   async #range(question: RangeQuestion): Promise<RangeAnswer | undefined> {
@@ -221,13 +225,13 @@ export class EtcdKeys implements Disposable {
     return answer === undefined ? undefined : decodeRange(answer);
   }
 
-  /** Sends a request. Returns undefined if the response was too large, so that the caller can request a smaller part. */
-  async #unlessTooLarge(ask: () => Promise<Buffer>, size: number): Promise<Buffer | undefined> {
+  /** Sends a request. Returns undefined if it was too large and has several keys, so that the caller can request a smaller part. */
+  async #unlessTooLarge(ask: () => Promise<Buffer>, keyCount: number): Promise<Buffer | undefined> {
     try {
       return await ask();
     } catch (error) {
       const isTooLarge = isEtcdOpsError(error) && (error.code === 'LIMIT_EXCEEDED' || TOO_LARGE.test(error.message));
-      if (isTooLarge && size > 1) return undefined;
+      if (isTooLarge && keyCount > 1) return undefined;
       throw error;
     }
   }
@@ -244,7 +248,7 @@ export class EtcdKeys implements Disposable {
 }
 
 /** Converts a NOSPACE error to one that is not retried, because an operator must free space first. Other errors are unchanged. */
-function explainFull(error: unknown): unknown {
+function explainNoSpace(error: unknown): unknown {
   if (!isEtcdOpsError(error) || !NO_SPACE.test(error.message)) return error;
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: 'etcd rejects writes because its database is full (alarm NOSPACE)',

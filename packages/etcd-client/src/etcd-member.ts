@@ -69,6 +69,7 @@ export class EtcdMember implements Disposable {
   readonly #connection: EtcdConnection;
   readonly #access: EtcdAccess;
   #clusterId: bigint | undefined;
+  /** The endpoint that reported `#clusterId`, for the error message, or '' if it is unknown. */
   #clusterKnownFrom = '';
 
   /** `files` are the loaded TLS files, which the clients for all members of one cluster can share. */
@@ -100,10 +101,7 @@ export class EtcdMember implements Disposable {
     };
   }
 
-  /**
-   * Makes a linearizable read through this member. The member answers only after it has applied everything that was committed before the
-   * read.
-   */
+  /** Makes a linearizable read. The member answers only after it has applied everything that was committed before the read. */
   async linearizableRead(options: CallOptions = {}): Promise<ResponseHeader> {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true });
     const answer = await this.#call('KV', 'Range', request, { ...options, ...REQUIRE_LEADER });
@@ -121,6 +119,7 @@ export class EtcdMember implements Disposable {
     try {
       await this.#call('KV', 'Txn', encodeTxnWithoutKey(), options);
     } catch (error) {
+      // etcd itself has rejected the request, so there is no such proxy.
       if (isEtcdOpsError(error, 'ETCD_FAILED')) return;
       throw error;
     }
@@ -174,10 +173,10 @@ export class EtcdMember implements Disposable {
     try {
       return await this.#hashKV(revision, options);
     } catch (error) {
-      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. In that case, retry with revision 0, which
-      // means the newest revision and is accepted.
+      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. Asking for revision 0 works then.
       const isNewest = isEtcdOpsError(error, 'ETCD_COMPACTED') && (await this.status(options)).revision === revision;
       const newest = isNewest ? await this.#hashKV(0, options) : undefined;
+      // The result counts only if no write has advanced the revision in the meantime.
       if (newest?.revision !== revision) throw error;
       return newest;
     }
@@ -188,6 +187,7 @@ export class EtcdMember implements Disposable {
       await this.#call('Maintenance', 'HashKV', encodeHashKv(revision), withLongTimeout(options)),
     );
     this.#checkCluster(answer.header);
+    // Not every etcd version reports the hashed revision. It is then the requested revision, or for 0 the current one.
     const hashedRevision =
       answer.hashRevision > 0 ? answer.hashRevision : revision > 0 ? revision : answer.header.revision;
     const { hash, compactRevision, header } = answer;
@@ -255,10 +255,7 @@ export class EtcdMember implements Disposable {
     return keyCount;
   }
 
-  /**
-   * Returns all lease ids that this member knows. etcd holds its lessor lock during the call, so call this method at most once for each
-   * delta that is uploaded.
-   */
+  /** Returns all lease ids that this member knows. etcd holds its lessor lock meanwhile, so call it at most once per uploaded delta. */
   async leases(options: CallOptions = {}): Promise<bigint[]> {
     const answer = await this.#call('Lease', 'LeaseLeases', EMPTY_REQUEST, options);
     this.#checkedHeader(answer);
@@ -318,6 +315,7 @@ export class EtcdMember implements Disposable {
   }
 
   #checkCluster({ clusterId }: ResponseHeader): void {
+    // An ID of 0 means that the response names no cluster.
     if (this.#clusterId === undefined || clusterId === 0n || clusterId === this.#clusterId) return;
     const others = this.#clusterKnownFrom === '' ? 'the others' : this.#clusterKnownFrom;
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {

@@ -23,7 +23,8 @@ const PAGE_KEYS_MAX = 5_000;
  * this limit, smaller ranges are requested for the next pages.
  */
 const COUNTED_KEYS_MAX = 50_000;
-const ZERO = Buffer.alloc(1);
+/** In etcd, this is the lowest key, and as a range end it means that the range has no end. */
+const ZERO_BYTE = Buffer.alloc(1);
 
 export interface LiveMomentOptions {
   /** Timeout of one call. By default there is none. */
@@ -52,17 +53,19 @@ export class LiveMoment implements Moment {
 
   /** Returns the number of keys in the range, without reading them. */
   async count({ from, to }: KeyRange = {}): Promise<number> {
-    return (await this.#page({ ...requestOf(from, to), count_only: true })).count;
+    return (await this.#page({ ...rangeRequest(from, to), count_only: true })).count;
   }
 
   async *keys(range: KeyRange = {}): AsyncGenerator<MomentKey, void, undefined> {
-    for await (const { key, modRevision } of this.#pages(range, true)) {
+    const keysOnly = true;
+    for await (const { key, modRevision } of this.#pages(range, keysOnly)) {
       yield { key: Buffer.from(key), modRevision, storedBytes: 0 };
     }
   }
 
   async *range(range: KeyRange = {}): AsyncGenerator<KeyValue, void, undefined> {
-    yield* this.#pages(range, false);
+    const keysOnly = false;
+    yield* this.#pages(range, keysOnly);
   }
 
   /** Returns the versions since the key was last created, newest first, as far back as etcd still has them. */
@@ -92,15 +95,15 @@ export class LiveMoment implements Moment {
 
   async *#pages(range: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
     if (range.descending !== true) return yield* this.#ascending(range, keysOnly);
-    // Read the keys in ascending order and reverse them here. If descending order were requested, etcd would read the whole range for each
-    // page.
+    // For a descending order, etcd would read the whole range for each page. So first read only the keys, in ascending order.
     const keys: Buffer[] = [];
-    const found: KeyValue[] = [];
+    const keyOnlyPairs: KeyValue[] = [];
     for await (const pair of this.#ascending(range, true)) {
-      if (keysOnly) found.push(pair);
+      if (keysOnly) keyOnlyPairs.push(pair);
       else keys.push(Buffer.from(pair.key));
     }
-    if (keysOnly) return yield* found.toReversed();
+    if (keysOnly) return yield* keyOnlyPairs.toReversed();
+    // Then read the values, a few keys at a time from the end.
     for (let end = keys.length; end > 0; end -= PAGE_KEYS_FIRST) {
       const part = keys.slice(Math.max(0, end - PAGE_KEYS_FIRST), end);
       const pairs: KeyValue[] = [];
@@ -113,18 +116,21 @@ export class LiveMoment implements Moment {
   async *#ascending({ from, to }: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
     let next = from;
     let limit = keysOnly ? PAGE_KEYS_MAX : PAGE_KEYS_FIRST;
+    // `scope.to` is the end of the range to request. It is closer than `to` while the scope is narrowed.
     const scope = new PageScope(to);
     for (;;) {
-      const { pairs, more, count } = await this.#page({ ...requestOf(next, scope.to), limit, keys_only: keysOnly });
+      const { pairs, more, count } = await this.#page({ ...rangeRequest(next, scope.to), limit, keys_only: keysOnly });
       yield* pairs;
       const last = pairs.at(-1);
       if (!more || last === undefined) {
+        // The requested range is finished. Continue behind it, unless it reached `to`.
         next = scope.to;
         if (!scope.widen({ wasEmpty: last === undefined })) return;
         continue;
       }
       next = keyAfter(last.key);
       if (count > COUNTED_KEYS_MAX) scope.narrow(pairs[0]!.key, last.key);
+      // Aim at `PAGE_BYTES`, but let the limit grow at most fourfold. The sum starts at 1 to avoid a division by zero.
       const bytes = pairs.reduce((sum, pair) => sum + pair.key.length + pair.value.length, 1);
       limit = Math.max(1, Math.min(PAGE_KEYS_MAX, limit * 4, Math.floor((pairs.length * PAGE_BYTES) / bytes)));
     }
@@ -151,10 +157,10 @@ interface Page {
   count: number;
 }
 
-function requestOf(from: Uint8Array | undefined, to: Uint8Array | undefined): { key: Buffer; range_end: Buffer } {
+function rangeRequest(from: Uint8Array | undefined, to: Uint8Array | undefined): { key: Buffer; range_end: Buffer } {
   return {
-    key: from === undefined || from.length === 0 ? ZERO : Buffer.from(from),
-    range_end: to === undefined ? ZERO : Buffer.from(to),
+    key: from === undefined || from.length === 0 ? ZERO_BYTE : Buffer.from(from),
+    range_end: to === undefined ? ZERO_BYTE : Buffer.from(to),
   };
 }
 

@@ -20,20 +20,19 @@ export interface EtcdProcess {
 }
 
 interface LocalMember {
+  /** The client port, and the loopback addresses through which that port may be reachable. */
   port: string;
   loopbacks: string[];
   /** The etcd processes that were found. The list may be empty, because the systemd units of etcd-ops hide the processes of other users. */
   processes: EtcdProcess[];
 }
 
-/**
- * Returns information about an etcd member that runs on this host, such as its processes. Returns undefined if the member's address belongs
- * to another host.
- */
+/** Finds the processes of an etcd member that runs on this host. Returns undefined if the address belongs to another host. */
 export async function findLocalMember(
   { target, socketPath }: EtcdAddress,
   proc = '/proc',
 ): Promise<LocalMember | undefined> {
+  // `target` is `host:port` or `[ipv6]:port`. An address with a `socketPath` is behind a tunnel, and so is not local.
   const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(target) ?? [];
   const loopbacks = socketPath === undefined ? await resolveLoopbacks(host) : [];
   if (loopbacks.length === 0) return undefined;
@@ -72,6 +71,7 @@ export async function readEtcdProcesses(proc: string): Promise<EtcdProcess[]> {
     const program = /^\d+$/.test(pid) ? await readText(`${folder}/comm`) : '';
     if (!ETCD_PROGRAM.test(program)) continue;
     const setting = await readSettings(folder);
+    // Only etcd itself has a name setting, whose default is `default`. Other programs, such as k3s, embed etcd.
     const name = program.startsWith('etcd') ? (setting('name')?.trim() ?? 'default') : undefined;
     found.push({ folder, name, setting, locate: (path) => pathSeenBy(folder, path) });
   }
@@ -81,12 +81,14 @@ export async function readEtcdProcesses(proc: string): Promise<EtcdProcess[]> {
 /** Reads the settings of an etcd process. If etcd has a configuration file, it ignores its flags and environment variables. */
 async function readSettings(folder: string): Promise<ReadSetting> {
   const [commandLine, variables] = await Promise.all([readText(`${folder}/cmdline`), readText(`${folder}/environ`)]);
+  // Both files separate their entries with NUL. The patterns match `--name=value`, `--name value` and `ETCD_NAME=value`.
   const fromFlagsOrEnvironment: ReadSetting = (name) =>
     new RegExp(`\0--?${name}[=\0]([^\0]+)`).exec(commandLine)?.[1] ??
     new RegExp(`(?:^|\0)ETCD_${name.toUpperCase().replaceAll('-', '_')}=([^\0]+)`).exec(variables)?.[1];
   const path = fromFlagsOrEnvironment('config-file');
   if (path === undefined) return fromFlagsOrEnvironment;
   const text = await readText(pathSeenBy(folder, path));
+  // The pattern matches `name: value` in YAML or JSON, with optional quotes, outside a comment.
   return (name) => new RegExp(`^[^#\\n]*\\b${name}["']?\\s*:\\s*["']?([^"'#\\n]+)`, 'm').exec(text)?.[1];
 }
 

@@ -27,10 +27,7 @@ interface FolderSpace {
 export type MemberDisk =
   /** The disk was measured. `wal` is set if the WAL is on a separate file system. */
   | { kind: 'measured'; data: FolderSpace; wal?: { path: string; freeBytes: number | undefined } }
-  /**
-   * The disk of the data directory, or a disk that seems to hold the WAL, could not be measured. Either the directory is inaccessible, or
-   * the disk reports no size.
-   */
+  /** The disk of the data directory, or one that seems to hold the WAL, could not be measured: it is inaccessible or has no size. */
   | { kind: 'unmeasurable'; path: string; guess?: FolderSpace | undefined }
   /** The data directory was not found. `guess` is the fullest disk that may hold the data. */
   | { kind: 'not-found'; guess: FolderSpace | undefined };
@@ -46,28 +43,29 @@ export async function readMemberDisk(
   const local = await findLocalMember(parseEndpoint(endpoint, tls));
   if (local === undefined) return undefined;
   const mounts = readMounts();
+  // First choice: the files that the member's process has open.
   const processes = await processesNamed([name], local.processes);
   const openFolders = (await Promise.all(processes.map(readFolders))).find((folders) => folders !== undefined);
   if (openFolders !== undefined) return await measure(openFolders, mounts);
 
+  // Second choice: the directories from the member's flags or from an earlier record, if etcd is using them.
   const recorded = (currentDiskRecord().members ?? []).filter(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
-  const [ofFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // Prefer the directories from the member's flags, because the flags are always current. But this process may be unable to see those
-  // paths: they may be inside a container, or pass through a symlink in an inaccessible directory. In that case, first try the directories
-  // that etcd-ops recorded for this member earlier.
-  const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
-  const configured = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
+  const [fromFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
+  // The flags are always current, but their paths may be in a container or behind an inaccessible link. The record comes first then.
+  const isVisible = fromFlags.some(({ dataDir }) => existsSync(dataDir));
+  const configured = (isVisible ? [...fromFlags, ...recorded] : [...recorded, ...fromFlags]).find((folders) =>
     isInUse(folders, mounts, locks),
   );
   if (configured !== undefined) return await measure(configured, mounts);
 
-  const likely = [
+  // Otherwise guess, from the first likely directory that can be measured, and from the disks with locked files.
+  const likelyDirs = [
     ...processes
       .filter((one) => one.name === name)
       .map(({ setting, locate }) => locate(setting('data-dir')?.trim() ?? `${name}.etcd`)),
-    ...ofFlags.map(({ dataDir }) => dataDir),
+    ...fromFlags.map(({ dataDir }) => dataDir),
     ...(local.port === DEFAULT_CLIENT_PORT ? USUAL_DATA_DIRS : []),
     ...(otherwise === undefined ? [] : [otherwise]),
   ];
@@ -77,7 +75,7 @@ export async function readMemberDisk(
     .flatMap((device) => mountPointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));
   const lockedSpaces = await readFolderSpaces(lockedMounts, mounts);
-  const guesses = [...(await readFolderSpaces(likely, mounts)).slice(0, 1), ...lockedSpaces];
+  const guesses = [...(await readFolderSpaces(likelyDirs, mounts)).slice(0, 1), ...lockedSpaces];
   const [guess] = guesses.toSorted((left, right) => left.freeBytes - right.freeBytes);
   const unmeasured = lockedMounts.find((point) => !lockedSpaces.some(({ path }) => path === point));
   return unmeasured === undefined ? { kind: 'not-found', guess } : { kind: 'unmeasurable', path: unmeasured, guess };
@@ -100,10 +98,7 @@ async function readFolderSpaces(paths: readonly string[], mounts: Mount[]): Prom
   return spaces.filter((space): space is FolderSpace => space.freeBytes !== undefined);
 }
 
-/**
- * Returns the free space for a directory. A data directory is often inaccessible to this user, so any other directory on the same file
- * system may be measured instead.
- */
+/** Returns the free space for a directory. A data directory is often inaccessible, so another on its file system may be measured. */
 async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number | undefined> {
   const device = mountAt(resolveLinks(directory), mounts)?.device;
   const parents = parentsOf(resolveLinks(directory)).filter((path) => mountAt(path, mounts)?.device === device);
@@ -114,6 +109,7 @@ async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number
       const { freeBytes } = await readFreeSpace(path);
       return Number.isFinite(freeBytes) ? freeBytes : undefined;
     } catch (error) {
+      // Only a lack of permission is a reason to try another directory.
       if ((error as NodeJS.ErrnoException).code !== 'EACCES') return undefined;
     }
   }

@@ -16,10 +16,7 @@ import { clientPortsOf, readEtcdProcesses, type EtcdProcess } from './local-memb
 const DATABASE = /\/snap\/db$/;
 const WAL_FILE = /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
 
-/**
- * Lists the members of a cluster that run on this host. If no member is found and some processes may be hidden from this process, the
- * result is undefined instead of an empty list.
- */
+/** Lists the members of a cluster that run on this host. Returns undefined if none is found, but some processes may be hidden. */
 export async function findLocalMembers(names: readonly string[]): Promise<MemberFolders[] | undefined> {
   const all = await readEtcdProcesses(hostPath('/proc'));
   const members: MemberFolders[] = [];
@@ -39,15 +36,16 @@ export async function findLocalMembers(names: readonly string[]): Promise<Member
 export async function processesNamed(names: readonly string[], all: readonly EtcdProcess[]): Promise<EtcdProcess[]> {
   const named = all.filter(({ name }) => name === undefined || names.includes(name));
   const folders = ['/proc/self', ...named.map(({ folder }) => folder)];
-  const [ownNetwork, ...networks] = await Promise.all(folders.map((folder) => targetOf(`${folder}/ns/net`)));
+  const [ownNetwork, ...networks] = await Promise.all(folders.map((folder) => readLinkOrEmpty(`${folder}/ns/net`)));
   return networks.includes(ownNetwork!) ? named.filter((_, index) => networks[index] === ownNetwork) : named;
 }
 
+/** Returns the data and WAL directories of a process, or undefined unless it has both its database and a WAL file open. */
 export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders | undefined> {
   let [database, wal]: (string | undefined)[] = [];
   for (const descriptor of await readdir(`${folder}/fd`).catch(() => [])) {
     const link = `${folder}/fd/${descriptor}`;
-    const path = await targetOf(link);
+    const path = await readLinkOrEmpty(link);
     if (DATABASE.test(path)) database ??= await findFromHere(link, path, basename(folder));
     if (WAL_FILE.test(path)) wal ??= await findFromHere(link, path, basename(folder));
     if (database !== undefined && wal !== undefined) return { dataDir: dataDirOf(database), walDir: dirname(wal) };
@@ -55,10 +53,7 @@ export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders 
   return undefined;
 }
 
-/**
- * Returns the etcd data directory that contains a database file. If the file is on a separate mount, the directory that directly contains
- * the file is returned instead.
- */
+/** Returns the etcd data directory of a database file, or the directory that directly contains it if that is a separate mount. */
 function dataDirOf(database: string): string {
   const [dataDir, mounts] = [dirname(database).replace(/(?<=.)\/member\/snap$/, ''), readMounts()];
   return mountAt(dataDir, mounts) === mountAt(database, mounts) ? dataDir : dirname(database);
@@ -70,17 +65,19 @@ function dataDirOf(database: string): string {
  */
 async function findFromHere(link: string, path: string, pid: string): Promise<string | undefined> {
   const theirMount = mountAt(path, readMounts(pid));
+  // Convert their path to one relative to the root of the file system, and then to a path under each of our mounts of it.
   const inFileSystem = theirMount === undefined ? path : join(theirMount.root, relative(theirMount.point, path));
   const translated = readMounts()
     .filter(({ device, root }) => device === theirMount?.device && isWithin(inFileSystem, root))
     .map(({ point, root }) => join(point, relative(root, inFileSystem)));
   const candidates = [path, ...translated];
   const [openFile, ...files] = await Promise.all([link, ...candidates].map((one) => stat(one).catch(() => undefined)));
+  // The right path is the one with the same device and inode as the open file.
   return (
     openFile && candidates.find((_, index) => files[index]?.dev === openFile.dev && files[index].ino === openFile.ino)
   );
 }
 
-function targetOf(link: string): Promise<string> {
+function readLinkOrEmpty(link: string): Promise<string> {
   return readlink(link).catch(() => '');
 }

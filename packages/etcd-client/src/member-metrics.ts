@@ -5,10 +5,7 @@ import { findLocalMetricsUrls } from './local-metrics-urls.ts';
 /** Matches the metric with the backend quota. Every etcd version has it, whereas the Status response has the quota only since 3.6. */
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
-/**
- * Matches the metric of a connected peer. A peer that has never connected has no line. Source:
- * server/etcdserver/api/rafthttp/peer_status.go.
- */
+/** Matches a connected peer. One that has never connected has no line. Source: server/etcdserver/api/rafthttp/peer_status.go. */
 const ACTIVE_PEER = /^etcd_network_active_peers\{Local="[0-9a-f]+",Remote="([0-9a-f]+)"\} [1-9]/gm;
 
 /** Reads the quota from the metrics of a member; undefined when they are not found. */
@@ -43,16 +40,14 @@ export async function countOpenCalls(
   const metrics = await readMetrics(endpoint, tls, memberId);
   if (!SERVER_ID.test(metrics)) return undefined;
   const counters = new RegExp(`^grpc_server_(started|handled)_total\\{.*grpc_method="${method}".*\\} (\\S+)$`, 'gm');
+  // The open calls are those that were started, minus those that were handled.
   return [...metrics.matchAll(counters)].reduce(
     (open, [, counter, count]) => open + (counter === 'started' ? 1 : -1) * Number(count),
     0,
   );
 }
 
-/**
- * Fetches a member's metrics from its endpoint. If that fails, tries other ports on this host, and accepts metrics that contain the
- * member's id.
- */
+/** Fetches a member's metrics from its endpoint, or else from another local port that has the member's ID. Returns '' on failure. */
 async function readMetrics(endpoint: string, tls: EtcdTlsAccess | undefined, memberId?: bigint): Promise<string> {
   const get = (url: string): Promise<string> =>
     getFromEtcd({ endpoint: url, tls, path: '/metrics' }, bodyOf).catch(() => '');

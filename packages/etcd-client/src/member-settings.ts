@@ -62,8 +62,7 @@ export async function readMemberQuota(
   access: { tls?: EtcdTlsAccess | undefined },
   status?: Pick<MemberStatus, 'quotaBytes' | 'memberId'>,
 ): Promise<Omit<MemberSettings, 'settings'>> {
-  // Fall back to the metric if the status has no quota or reports 0. The first releases of etcd 3.6 report 0 when the default quota
-  // applies.
+  // `||` also skips 0, which the first releases of etcd 3.6 report when the default quota applies.
   const quota = status?.quotaBytes || (await readQuotaMetric(endpoint, access, status?.memberId));
   return describeQuota(quota === 0 || !Number.isSafeInteger(quota) ? undefined : quota);
 }
@@ -90,16 +89,18 @@ export async function readMemberSettings(
 
 /** Picks the tuning flags from the arguments of etcd. */
 export function tuningFlags(args: readonly string[]): Record<string, string> {
-  return Object.fromEntries([...flagsOf(args)].filter(([name, value]) => TUNING_FLAGS.has(name) && VALUE.test(value)));
+  return Object.fromEntries(
+    [...parseFlags(args)].filter(([name, value]) => TUNING_FLAGS.has(name) && VALUE.test(value)),
+  );
 }
 
 /** Reads the flags on a running member's command line. The result is empty if the member does not expose them. Values may be secret. */
 export async function readMemberFlags(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<Map<string, string>> {
-  return flagsOf(await readCommandLine(endpoint, tls));
+  return parseFlags(await readCommandLine(endpoint, tls));
 }
 
 /** Parses arguments as Go's `flag` package does: with one or two dashes, and with the value after `=` or as the next argument. */
-function flagsOf(args: readonly string[]): Map<string, string> {
+function parseFlags(args: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>();
   for (const [index, arg] of args.entries()) {
     const [, name, inline] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s.exec(arg) ?? [];
@@ -118,6 +119,7 @@ async function readCommandLine(endpoint: string, tls: EtcdTlsAccess | undefined)
     const body = await getFromEtcd({ endpoint, tls, path: '/debug/vars' }, bodyOf);
     // Only this line is parsed, because etcd's other expvar values are not always valid JSON.
     const args: unknown = JSON.parse(/^"cmdline": (\[.*\]),?$/m.exec(body)?.[1] ?? '[]');
+    // The first argument is the program.
     return Array.isArray(args) ? args.slice(1).map(String) : [];
   } catch {
     return [];

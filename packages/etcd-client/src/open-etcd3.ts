@@ -18,8 +18,7 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
   const login = auth === undefined && maintenanceAuth === undefined ? undefined : new ClientLogin(access);
   // `etcd3` passes these options to the constructors of the grpc-js clients, which also accept interceptors.
   const grpcOptions = {
-    // Use the same response size limit as etcd's own client (client/v3/options.go). A few large values would already exceed gRPC's default
-    // of 4 MiB.
+    // This is the limit of etcd's own client (client/v3/options.go). A few large values would already exceed gRPC's default of 4 MiB.
     'grpc.max_receive_message_length': RECEIVED_BYTES_MAX,
     // Skip gRPC's lookup of a service configuration in DNS TXT records, because etcd publishes none.
     'grpc.service_config_disable_resolution': 1,
@@ -44,6 +43,7 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
   // The `etcd3` library is loaded on demand, because loading it is slow and few commands need it.
   const { Etcd3: Client } = await import('etcd3');
   const client = new Client(options);
+  // Closing the client also closes the connections that were opened for the login.
   const close = client.close.bind(client);
   client.close = () => {
     login?.[Symbol.dispose]();

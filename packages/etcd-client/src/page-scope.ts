@@ -9,11 +9,9 @@ export class PageScope {
   to: Uint8Array | undefined;
   readonly #rangeEnd: Uint8Array | undefined;
   #lastKey: Uint8Array = new Uint8Array(0);
-  /**
-   * Each request is limited to a prefix of the last key that was read. This is the length of that prefix in bytes. 0 means that the whole
-   * range is requested.
-   */
-  #depth = 0;
+  /** Each request is limited to the keys that share this many bytes with `#lastKey`. 0 means that the whole range is requested. */
+  #prefixLength = 0;
+  /** The number of bytes by which the next `widen` shortens the prefix. */
   #step = 1;
 
   constructor(to: Uint8Array | undefined) {
@@ -21,28 +19,28 @@ export class PageScope {
     this.#rangeEnd = to;
   }
 
+  /** Narrows the range after a page from `first` to `last`, to the shortest prefix of `last` that `first` does not have. */
   narrow(first: Uint8Array, last: Uint8Array): void {
     this.#lastKey = last;
     this.#step = 1;
-    this.#setDepth(commonLength(first, last) + 1);
+    this.#limitToPrefix(commonLength(first, last) + 1);
   }
 
   /** Moves on to the keys after the prefix to which the requests were limited. Returns false at the end of the whole range. */
   widen({ wasEmpty }: { wasEmpty: boolean }): boolean {
-    if (this.#depth === 0) return false;
-    // Shorten the prefix in growing steps while no keys are found. Long keys share many bytes, so steps of one byte would take many
-    // requests.
+    if (this.#prefixLength === 0) return false;
+    // Double the step while no keys are found. Long keys share many bytes, so steps of one byte would take many requests.
     if (!wasEmpty) this.#step = 1;
-    this.#setDepth(this.#depth - this.#step);
+    this.#limitToPrefix(this.#prefixLength - this.#step);
     this.#step *= 2;
     return true;
   }
 
-  #setDepth(depth: number): void {
-    const end = depth <= 0 ? undefined : prefixRange(this.#lastKey.subarray(0, depth)).to;
+  #limitToPrefix(length: number): void {
+    const end = length <= 0 ? undefined : prefixRange(this.#lastKey.subarray(0, length)).to;
     const isWhole = end === undefined || (this.#rangeEnd !== undefined && Buffer.compare(end, this.#rangeEnd) >= 0);
     this.to = isWhole ? this.#rangeEnd : end;
-    this.#depth = isWhole ? 0 : depth;
+    this.#prefixLength = isWhole ? 0 : length;
   }
 }
 

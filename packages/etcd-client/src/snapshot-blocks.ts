@@ -8,16 +8,13 @@ import { EMPTY_REQUEST } from './wire/requests.ts';
 import { SnapshotScanner } from './wire/snapshot-scanner.ts';
 
 export const SNAPSHOT_METHOD: RpcMethod = { service: 'Maintenance', name: 'Snapshot' };
-/**
- * Size of the blocks into which etcd's 32 KiB messages are combined. Blocks are large, because writing each block costs two thread
- * switches.
- */
+/** The size of the blocks into which etcd's 32 KiB messages are combined. It is large, because each write costs two thread switches. */
 const BLOCK_BYTES = 1024 * 1024;
 /** The first block is small and delivered at once, so that the caller knows when the snapshot began. */
 const FIRST_BLOCK_BYTES = 32 * 1024;
 /** Maximum number of queued blocks. The queue lets reading continue while the consumer writes. When it is full, etcd is paused. */
 const QUEUE_BLOCKS_MAX = 3;
-const TRAILER_BYTES = 32;
+const HASH_BYTES = 32;
 
 export interface SnapshotBlocksOptions {
   signal: AbortSignal | undefined;
@@ -36,14 +33,14 @@ export class SnapshotBlocks {
   readonly #scanner: SnapshotScanner;
   readonly #call: ByteCall;
   readonly #queue: Buffer[] = [];
-  readonly #free: Buffer[] = [];
+  readonly #freeBlocks: Buffer[] = [];
   /** The block that the caller is currently using. Its buffer can be reused once the caller requests the next block. */
   #blockInUse: Buffer | undefined;
   #block: Buffer = Buffer.allocUnsafeSlow(FIRST_BLOCK_BYTES);
   #filled = 0;
   #paused = false;
   #failure: EtcdOpsError | undefined;
-  #silence: ResponseTimer | undefined;
+  #silenceTimer: ResponseTimer | undefined;
   #wake: (() => void) | undefined;
 
   constructor(
@@ -76,9 +73,7 @@ export class SnapshotBlocks {
   get isWhole(): boolean {
     // A database file is a multiple of 512 bytes long, so the remainder is the hash. etcd makes the same check.
     const { betweenMessages, remainingBytes, lastBlobBytes, blobBytes } = this.#scanner;
-    return (
-      betweenMessages && remainingBytes === 0 && lastBlobBytes === TRAILER_BYTES && blobBytes % 512 === TRAILER_BYTES
-    );
+    return betweenMessages && remainingBytes === 0 && lastBlobBytes === HASH_BYTES && blobBytes % 512 === HASH_BYTES;
   }
 
   /**
@@ -86,7 +81,8 @@ export class SnapshotBlocks {
    * @throws EtcdOpsError ETCD_FAILED or LIMIT_EXCEEDED if the data is not a valid snapshot stream.
    */
   async next(): Promise<Buffer | undefined> {
-    if (this.#recycle && this.#blockInUse?.length === BLOCK_BYTES) this.#free.push(this.#blockInUse);
+    // The small first block and the partial last one are not reused.
+    if (this.#recycle && this.#blockInUse?.length === BLOCK_BYTES) this.#freeBlocks.push(this.#blockInUse);
     this.#blockInUse = undefined;
     for (;;) {
       const block = this.#queue.shift();
@@ -106,6 +102,7 @@ export class SnapshotBlocks {
     this.#call.cancel();
   }
 
+  /** Copies snapshot bytes into the current block, and queues each block that becomes full. */
   #gather(chunk: Buffer, start: number, end: number): void {
     for (let from = start; from < end;) {
       const length = Math.min(end - from, this.#block.length - this.#filled);
@@ -114,14 +111,14 @@ export class SnapshotBlocks {
       this.#filled += length;
       if (this.#filled === this.#block.length) {
         this.#queue.push(this.#block);
-        this.#block = this.#free.pop() ?? Buffer.allocUnsafeSlow(BLOCK_BYTES);
+        this.#block = this.#freeBlocks.pop() ?? Buffer.allocUnsafeSlow(BLOCK_BYTES);
         this.#filled = 0;
       }
     }
   }
 
   #read(chunk: Buffer): void {
-    this.#silence?.refresh();
+    this.#silenceTimer?.refresh();
     try {
       this.#scanner.push(chunk);
     } catch (error) {
@@ -155,17 +152,18 @@ export class SnapshotBlocks {
     this.#queue.length = 0;
   };
 
+  /** Waits for the next block or the end of the call. The timeout runs only during this wait, so a slow caller does not trigger it. */
   async #wait(): Promise<void> {
     const details = `no answer for ${stretched(this.#silenceTimeoutMs)} ms`;
-    this.#silence = new ResponseTimer(() => {
+    this.#silenceTimer = new ResponseTimer(() => {
       this.#call.fail(unanswered(details));
     }, this.#silenceTimeoutMs);
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
     });
     this.#wake = undefined;
-    this.#silence.clear();
-    this.#silence = undefined;
+    this.#silenceTimer.clear();
+    this.#silenceTimer = undefined;
   }
 }
 

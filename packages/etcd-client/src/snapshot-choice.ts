@@ -10,10 +10,7 @@ export interface SnapshotCandidate {
 
 /** The member from which to take a snapshot. */
 export interface SnapshotChoice extends SnapshotCandidate {
-  /**
-   * A lower bound for the snapshot's revision. The value comes from a linearizable read, or from the member's status if the member is
-   * stale.
-   */
+  /** A lower bound for the snapshot's revision. It comes from a linearizable read, or from the status if the member is stale. */
   headRevision: number;
   /** True if the member could not confirm that it is up to date, so the cluster may have newer revisions. */
   stale: boolean;
@@ -51,6 +48,7 @@ export function orderForSnapshot(
 ): SnapshotCandidate[] {
   const isAlarmed = ({ status }: SnapshotCandidate, kind: AlarmKind): boolean =>
     alarms.some((alarm) => alarm.memberId === status.memberId && alarm.kind === kind);
+  // A lower rank is better: followers come before the leader, and members with a NOSPACE alarm come last.
   const rank = (candidate: SnapshotCandidate): number =>
     (candidate.status.isLeader ? 1 : 0) + (isAlarmed(candidate, 'NOSPACE') ? 2 : 0);
   return candidates

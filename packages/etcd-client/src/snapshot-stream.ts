@@ -3,10 +3,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdConnection } from './grpc/connection.ts';
 import { SNAPSHOT_METHOD, SnapshotBlocks } from './snapshot-blocks.ts';
 
-/**
- * The default timeout for snapshot data. etcd sends the first part as soon as it has opened its read transaction, so a longer wait means
- * that etcd hangs.
- */
+/** The default timeout for snapshot data. etcd sends the first part once its read transaction is open, so a longer wait is a hang. */
 const SNAPSHOT_SILENCE_DEFAULT_MS = 60_000;
 
 export interface SnapshotOptions {
@@ -47,6 +44,7 @@ export async function* snapshotStream(
     } finally {
       blocks.close();
     }
+    // `next` returns undefined only after it has an outcome.
     const { outcome, isWhole, receivedBytes } = blocks;
     if (outcome!.code === status.OK) {
       if (isWhole) return;
@@ -55,6 +53,7 @@ export async function* snapshotStream(
       });
     }
     if (hasBegun) throw connection.failure(SNAPSHOT_METHOD, outcome!, signal);
+    // Try once more if etcd rejected the token before it sent any data. `needsLogin` drops that token.
     if (attempt > 0 || !connection.needsLogin(outcome!, token)) {
       throw await connection.explained(SNAPSHOT_METHOD, outcome!, signal);
     }

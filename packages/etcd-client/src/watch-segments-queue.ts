@@ -18,19 +18,13 @@ export interface QueuedResponse {
 }
 
 export interface SegmentLimits {
-  /**
-   * The number of revisions that each segment covers. etcd sends up to 1,000 revisions in one batch, so a smaller segment would discard the
-   * rest of the batch.
-   */
+  /** The revisions per segment. etcd sends up to 1,000 revisions in one batch, so a smaller segment would discard the rest of it. */
   segmentRevisions: number;
   /** The maximum number of segments that are being received in parallel, or are waiting to be delivered. */
   segmentsMax: number;
   /** The maximum total size of the responses that are waiting to be delivered. */
   bytesMax: number;
-  /**
-   * When no more than this many revisions are left to catch up on, no further segments are opened. The final watch, which stays open for
-   * live events, fetches the remaining revisions.
-   */
+  /** When no more than this many revisions are left to catch up on, no further segments are opened, and the tail fetches the rest. */
   tailRevisions: number;
 }
 
@@ -49,6 +43,7 @@ export class SegmentQueue {
   #nextId = 1;
   #waitingBytes = 0;
   #tailOpen = false;
+  /** The newest known revision of etcd. The owner raises it as responses report newer ones. */
   headRevision: number;
 
   constructor(startRevision: number, headRevision: number, limits: SegmentLimits) {
@@ -91,12 +86,10 @@ export class SegmentQueue {
     return segment;
   }
 
-  /**
-   * Adds a watch response to the queue. Returns the watch IDs that can be cancelled, because their revision ranges have arrived completely,
-   * or were dropped to save memory.
-   */
+  /** Queues a watch response. Returns the watch IDs to cancel, because their segments are complete or were dropped to save memory. */
   receive(message: Buffer, peek: WatchPeek): number[] {
     const entry = this.#segments.find(({ segment }) => segment.watchId === peek.watchId && !segment.arrived);
+    // A segment that is complete or was dropped may still get responses, until etcd has processed its cancellation.
     if (entry === undefined) return [];
     const { segment } = entry;
     if (peek.canceled) {
@@ -108,15 +101,16 @@ export class SegmentQueue {
     entry.waiting.push({ message, peek });
     entry.bytes += message.length;
     this.#waitingBytes += message.length;
-    const ended = [];
+    const toCancel = [];
+    // `lastMain` is the revision of the last event. With `fragment`, that revision may continue in the next response.
     if (peek.lastMain > segment.last || (peek.lastMain === segment.last && !peek.fragment)) {
       segment.arrived = true;
-      ended.push(segment.watchId);
+      toCancel.push(segment.watchId);
     }
-    return [...ended, ...this.#giveUpFarthest()];
+    return [...toCancel, ...this.#dropFarthest()];
   }
 
-  /** Returns the next response in order; undefined when it has not arrived yet. */
+  /** Returns the next response in order, or undefined if it has not arrived yet. `ended` means that etcd has cancelled that segment. */
   take(): QueuedResponse | { ended: NonNullable<Segment['canceled']> } | undefined {
     for (;;) {
       const entry = this.#segments[0];
@@ -134,16 +128,17 @@ export class SegmentQueue {
     }
   }
 
-  #giveUpFarthest(): number[] {
-    const ended: number[] = [];
+  /** Drops the farthest segments until the waiting responses fit, and returns the watch IDs to cancel. They are opened again later. */
+  #dropFarthest(): number[] {
+    const toCancel: number[] = [];
     while (this.#waitingBytes > this.#limits.bytesMax && this.#segments.length > 1) {
       const { segment, bytes } = this.#segments.pop()!;
       this.#waitingBytes -= bytes;
       this.#nextRevision = segment.first;
       // The responses of the open segments did not fit into memory, so lower the limit on the number of segments.
       this.#segmentsMax = Math.max(1, this.#segments.length);
-      if (!segment.arrived) ended.push(segment.watchId);
+      if (!segment.arrived) toCancel.push(segment.watchId);
     }
-    return ended;
+    return toCancel;
   }
 }

@@ -36,17 +36,21 @@ export class SegmentedWatch {
   readonly #onHeader: (header: ResponseHeader) => void;
   readonly #queue: SegmentQueue;
   readonly #scanner: WatchScanner;
+  /** The revisions of the segment that is being delivered, and the number of its rows in the current response. `clipped` shares it. */
   readonly #clip = { first: 0, last: 0, rows: 0 };
   #partialResponse: WatchPeek | undefined;
   readonly #closing = Promise.withResolvers<WatchEnd>();
   #call: MessageCall | undefined;
   #silenceTimer: ResponseTimer | undefined;
-  readonly #creating = new Set<number>();
-  #created = false;
+  /** The watch IDs that etcd has not confirmed yet. */
+  readonly #unconfirmedIds = new Set<number>();
+  #hasFirstConfirmation = false;
   /** True while the sink has only part of a revision, and is waiting for the rest. */
   #isSplit = false;
   #paused = false;
+  /** True while a message has been requested from the call, and has not arrived yet. */
   #reading = false;
+  /** True while the delivery of the next response is scheduled. */
   #delivering = false;
   #ended = false;
 
@@ -67,10 +71,7 @@ export class SegmentedWatch {
     return this.#queue.isTailOpen;
   }
 
-  /**
-   * Pauses the watch, beginning with the next response. While the watch is paused, it delivers no events, reads no data, and creates no
-   * further watch IDs.
-   */
+  /** Pauses the watch from the next response on. It then delivers no events, reads no data, and creates no further watch IDs. */
   pause(): void {
     this.#paused = true;
   }
@@ -114,23 +115,23 @@ export class SegmentedWatch {
       this.#reading = true;
       call.readNext();
     }
-    if (this.#creating.size > 0 && this.#silenceTimer === undefined) this.#limitSilence(call);
+    if (this.#unconfirmedIds.size > 0 && this.#silenceTimer === undefined) this.#failIfSilent(call);
   }
 
   /**
-   * Fails the call if data has been requested and no byte arrives in time. The timeout does not apply to etcd's confirmation of a new watch
-   * id. etcd may send that confirmation late, between the events of other watch ids, and this client reads nothing while it is paused.
+   * While a watch ID is unconfirmed, fails the call if no byte at all arrives in time. The confirmation itself has no timeout, because etcd
+   * may send it late, between the events of other watch IDs, and because this client reads nothing while it is paused.
    */
-  #limitSilence(call: MessageCall): void {
+  #failIfSilent(call: MessageCall): void {
     const { createTimeoutMs = this.#connection.requestTimeoutMs } = this.#options;
     const bytesBefore = call.receivedBytes;
     this.#silenceTimer = new ResponseTimer(() => {
-      if (call.receivedBytes > bytesBefore || call.awaitsAdmission) this.#limitSilence(call);
+      if (call.receivedBytes > bytesBefore || call.awaitsAdmission) this.#failIfSilent(call);
       else call.fail(unanswered(`no answer for ${stretched(createTimeoutMs)} ms`));
     }, createTimeoutMs);
   }
 
-  #dataArrived(): void {
+  #clearSilenceTimer(): void {
     this.#silenceTimer?.clear();
     this.#silenceTimer = undefined;
   }
@@ -139,20 +140,20 @@ export class SegmentedWatch {
     while (this.#mayCreate()) {
       const segment = this.#queue.open();
       if (segment === undefined) break;
-      this.#creating.add(segment.watchId);
+      this.#unconfirmedIds.add(segment.watchId);
       call.send(encodeWatchCreate({ startRevision: segment.first, fragment: false, watchId: segment.watchId }));
     }
   }
 
   /** Returns whether another watch id can be created. Until the stream is open, it accepts only one message. */
   #mayCreate(): boolean {
-    return this.#creating.size === 0 || this.#created;
+    return this.#unconfirmedIds.size === 0 || this.#hasFirstConfirmation;
   }
 
   #onMessage(message: Buffer, isPart: boolean): void {
     if (this.#ended) return;
     this.#reading = false;
-    this.#dataArrived();
+    this.#clearSilenceTimer();
     try {
       // A large response is read in parts. etcd writes the protobuf fields in the order of their numbers, so the watch ID is always in the
       // first part.
@@ -169,21 +170,24 @@ export class SegmentedWatch {
     }
   }
 
+  /** Handles everything in a response except its events: the header, a refusal, a confirmation or a progress notification. */
   #handleMetadata(peek: WatchPeek): void {
     const { header, created, canceled, watchId, eventCount, compactRevision, cancelReason, fragment } = peek;
     const revision = header?.revision ?? 0;
     if (header !== undefined) this.#onHeader(header);
     this.#queue.headRevision = Math.max(this.#queue.headRevision, revision);
-    if (created && canceled && compactRevision === 0) return this.#refused(cancelReason);
-    if (created && this.#creating.delete(watchId)) {
-      if (!this.#created) this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
-      this.#created = true;
+    // etcd refuses a watch with a response that is both `created` and `canceled`. A compacted revision is reported in order instead.
+    if (created && canceled && compactRevision === 0) return this.#endRefused(cancelReason);
+    if (created && this.#unconfirmedIds.delete(watchId)) {
+      if (!this.#hasFirstConfirmation)
+        this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
+      this.#hasFirstConfirmation = true;
     } else if (!canceled && eventCount === 0 && !fragment) {
       this.#options.sink.progress(revision);
     }
   }
 
-  #refused(reason: string): void {
+  #endRefused(reason: string): void {
     const failure: CallStatus = { code: status.UNKNOWN, details: reason };
     // If etcd rejected the auth token, `watchNeedsLogin` drops that token, so that the next watch logs in again.
     this.#connection.watchNeedsLogin(failure);
@@ -198,7 +202,7 @@ export class SegmentedWatch {
       if (next === undefined) {
         this.#openAndRead();
       } else if ('ended' in next) {
-        this.#canceled(next.ended);
+        this.#endCanceled(next.ended);
       } else {
         this.#handOver(next);
         this.#delivering = true;
@@ -212,6 +216,7 @@ export class SegmentedWatch {
     }
   }
 
+  /** Passes the rows of one response that lie within its segment to the sink, and then ends the batch. */
   #handOver({ segment, message, peek }: QueuedResponse): void {
     const clip = this.#clip;
     clip.first = segment.first;
@@ -222,12 +227,13 @@ export class SegmentedWatch {
     // A revision after the segment's last revision shows that the segment is complete.
     const complete = !peek.fragment || peek.lastMain > segment.last;
     const endsSplit = complete && this.#isSplit;
+    // Without rows, the sink is called only to tell it that a split revision is complete.
     if ((clip.rows === 0 && !endsSplit) || this.#ended) return;
     this.#isSplit = !complete;
     this.#options.sink.batch(complete, peek.header?.revision ?? 0);
   }
 
-  #canceled({ compactRevision, reason }: { compactRevision: number; reason: string }): void {
+  #endCanceled({ compactRevision, reason }: { compactRevision: number; reason: string }): void {
     const error = this.#connection.failure(WATCH_METHOD, { code: status.UNKNOWN, details: reason });
     if (error.code === 'ETCD_NO_LEADER') this.#end({ kind: 'error', error });
     else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason });
@@ -261,10 +267,7 @@ function copyOf(message: Buffer): Buffer {
   return copy;
 }
 
-/**
- * Wraps a sink so that it receives only the events within one segment. Later events are dropped, because they arrive again with the next
- * segment.
- */
+/** Wraps a sink so that it receives only the events within one segment. Later events arrive again with the next segment. */
 function clipped(sink: WatchSink, clip: { first: number; last: number; rows: number }): Pick<WatchSink, 'row'> {
   return {
     row(main, tombstone, value, lease) {

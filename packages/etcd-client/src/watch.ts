@@ -13,10 +13,7 @@ import { WatchScanner, type RowSink, type WatchResponseFacts } from './wire/watc
 export interface WatchSink extends RowSink {
   /** Called when etcd has accepted the watch. `headerRevision` is etcd's revision at that time. */
   created(headerRevision: number, clusterId: bigint, memberId: bigint): void;
-  /**
-   * Called at the end of each response. `complete` is false if the last revision continues in the next response (see `fragment` and
-   * `partBytes`).
-   */
+  /** Called at the end of each response. `complete` is false if the last revision continues in the next (`fragment`, `partBytes`). */
   batch(complete: boolean, headerRevision: number): void;
   /** Called when etcd sends a progress notification, which has its current revision and no events. */
   progress(headerRevision: number): void;
@@ -39,10 +36,7 @@ export interface WatchOptions extends Pick<MessageCallOptions, 'windowBytes' | '
    * which takes a minute for 2 MB of small events.
    */
   fragment?: boolean | undefined;
-  /**
-   * Splits larger responses in this client while they arrive. For the sink this has the same effect as `fragment`, but it puts no load on
-   * etcd.
-   */
+  /** Splits larger responses in this client while they arrive. For the sink it works like `fragment`, but it puts no load on etcd. */
   partBytes?: number | undefined;
   signal?: AbortSignal | undefined;
   /** Timeout for etcd to accept the watch; default `requestTimeoutMs`. */
@@ -67,11 +61,12 @@ export class Watch {
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
   #createTimer: ResponseTimer | undefined;
+  /** The fields of the earlier parts of a response that is still arriving. */
   #partialResponse: WatchResponseFacts | undefined;
   #created = false;
   #loggedInAgain = false;
   #paused = false;
-  #readWanted = false;
+  #readsOnResume = false;
   #ended = false;
 
   constructor(connection: EtcdConnection, options: WatchOptions, onHeader: (header: ResponseHeader) => void) {
@@ -96,7 +91,7 @@ export class Watch {
 
   resume(): void {
     this.#paused = false;
-    if (this.#readWanted) this.#readNext();
+    if (this.#readsOnResume) this.#readNext();
   }
 
   /** Ends the watch with the outcome `aborted`. No event is delivered afterwards. */
@@ -104,10 +99,7 @@ export class Watch {
     this.#end({ kind: 'aborted' });
   }
 
-  /**
-   * Requests a progress notification from etcd. Before etcd 3.4.25 and 3.5.8, the notification may report a revision whose events have not
-   * been delivered yet.
-   */
+  /** Requests a progress notification. Before etcd 3.4.25 and 3.5.8, it may report a revision whose events have not arrived yet. */
   requestProgress(): void {
     this.#call?.send(encodeWatchProgress());
   }
@@ -150,7 +142,7 @@ export class Watch {
   }
 
   #readNext(): void {
-    this.#readWanted = this.#paused;
+    this.#readsOnResume = this.#paused;
     if (!this.#paused) this.#call?.readNext();
   }
 
@@ -172,6 +164,7 @@ export class Watch {
   /** Delivers one part of a response. etcd writes the fields in the order of their numbers, so the header arrives before the events. */
   #deliverPart({ header, eventCount }: WatchResponseFacts): void {
     if (header !== undefined) this.#onHeader(header);
+    // `false` means that the last revision may continue in the next part.
     if (eventCount > 0) this.#options.sink.batch(false, header?.revision ?? 0);
   }
 
@@ -185,6 +178,7 @@ export class Watch {
       this.#createTimer?.clear();
       this.#created = true;
       this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
+      // The confirmation may already carry events, and the sink may have cancelled the watch in `created`.
       if (facts.eventCount > 0 && !this.#ended) this.#options.sink.batch(!facts.fragment, revision);
     } else if (facts.eventCount > 0) {
       this.#options.sink.batch(!facts.fragment, revision);

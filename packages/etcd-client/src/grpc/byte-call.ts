@@ -19,17 +19,11 @@ export interface ByteCallOptions extends CallHead {
   tls: TlsSocketOptions;
   /** The timeout for the TCP connection and the TLS handshake together. */
   connectTimeoutMs: number;
-  /**
-   * The request message, without gRPC's length prefix, for a call that sends a single message. If this field is undefined, messages are
-   * sent later with `send`.
-   */
+  /** The only request message of the call, without gRPC's length prefix. If it is undefined, messages are sent later with `send`. */
   request: Buffer | undefined;
   /** Returns the flow-control window: how many bytes the server may send while the reader is paused. It is called again at each ping. */
   windowBytes?: (() => number) | undefined;
-  /**
-   * Receives the bytes of the response, including gRPC's length prefixes, split at arbitrary positions. A chunk is valid only until
-   * `onData` is called again.
-   */
+  /** Receives the response's bytes with gRPC's length prefixes, split at arbitrary positions. A chunk is valid until the next call. */
   onData(chunk: Buffer): void;
   /** Called once, after the last byte; code 0 is success. */
   onEnd(outcome: CallStatus): void;
@@ -50,9 +44,10 @@ export class ByteCall {
   #status: CallStatus | undefined;
   #allRead = false;
   #error: unknown;
+  /** The explanation from the server's GOAWAY frame, if it has sent one. */
   #goaway: string | undefined;
   /** The buffer that contains the newest chunk. */
-  #readInto: ArrayBufferLike | undefined;
+  #readBuffer: ArrayBufferLike | undefined;
   #ended = false;
 
   constructor(options: ByteCallOptions) {
@@ -76,10 +71,7 @@ export class ByteCall {
     if (!this.#ended) this.#stream.write(prefixed(message));
   }
 
-  /**
-   * Makes a small call over the same connection. Returns undefined when there is no connection, or it closed before an answer. Never
-   * rejects.
-   */
+  /** Makes a small call over the same connection. Returns undefined if there is none, or it closed before an answer. Never rejects. */
   async callBeside(options: CallBesideOptions): Promise<UnaryOutcome | undefined> {
     const session = this.#session;
     if (this.#ended || session.connecting || session.closed) return undefined;
@@ -118,7 +110,7 @@ export class ByteCall {
       const text = data?.subarray(0, GOAWAY_TEXT_BYTES_MAX).toString('latin1') ?? '';
       this.#goaway = `the server closed the connection (HTTP/2 code ${code}${text === '' ? '' : `, ${text}`})`;
     });
-    session.once('close', () => this.#closed());
+    session.once('close', () => this.#onClose());
   }
 
   #followStream(): void {
@@ -145,7 +137,7 @@ export class ByteCall {
       // Do not record the error of an HTTP/2 stream reset. The reset's own error code is more informative, and is used instead.
       if (!('code' in error) || error.code !== 'ERR_HTTP2_STREAM_ERROR') this.#error ??= error.cause ?? error;
     });
-    stream.once('close', () => this.#closed());
+    stream.once('close', () => this.#onClose());
   }
 
   /**
@@ -154,21 +146,20 @@ export class ByteCall {
    * these buffers to the garbage collector costs a third of the CPU time of a watch, and tens of megabytes.
    */
   #freePreviousBuffer({ buffer }: Buffer): void {
-    const before = this.#readInto;
-    if (before === buffer) return;
-    this.#readInto = buffer;
-    if (before instanceof ArrayBuffer) before.transfer(0);
+    const previous = this.#readBuffer;
+    if (previous === buffer) return;
+    this.#readBuffer = buffer;
+    // Transferring a buffer to length 0 releases its memory at once.
+    if (previous instanceof ArrayBuffer) previous.transfer(0);
   }
 
+  /** Ends the call once both the last byte and the trailers have arrived, in either order. */
   #endWhenAllRead(): void {
     if (this.#allRead && this.#status !== undefined) this.#end(this.#status);
   }
 
-  /**
-   * Handles the closing of the stream or its connection. The method checks the connection first, because Node.js reports a closed
-   * connection as a cancelled stream (CANCEL).
-   */
-  #closed(): void {
+  /** Handles a closed stream or connection. The connection is checked first, because Node.js reports its closing as a CANCEL. */
+  #onClose(): void {
     if (this.#ended) return;
     const isLost = this.#error !== undefined || this.#session.closed || this.#session.destroyed;
     if (!isLost) this.#end(this.#status ?? outcomeOfReset(this.#stream.rstCode ?? constants.NGHTTP2_NO_ERROR));
@@ -179,6 +170,7 @@ export class ByteCall {
     this.#end(outcomeOfLoss(`connect ETIMEDOUT: no connection within ${stretched(this.#options.connectTimeoutMs)} ms`));
   }
 
+  /** Sends a keepalive ping after a pause. `#pingTimer` is first the timer of the pause, and then that of the wait for the answer. */
   #pingLater(): void {
     this.#pingTimer = setTimeout(() => {
       this.#pingTimer = new ResponseTimer(() => this.#end(outcomeOfLoss('no answer to a ping')), KEEPALIVE_TIMEOUT_MS);

@@ -31,8 +31,8 @@ export function outcomeOfHeaders(headers: IncomingHttpHeaders): CallStatus | und
   const { 'grpc-status': code, 'grpc-message': message } = headers;
   if (code === undefined) return undefined;
   const details = percentDecoded(String(message ?? ''));
-  const known = Object.values(status).find((value) => String(value) === code);
-  if (typeof known === 'number') return { code: known, details };
+  const knownCode = Object.values(status).find((value) => String(value) === code);
+  if (typeof knownCode === 'number') return { code: knownCode, details };
   return { code: status.UNKNOWN, details: `${String(code)} is not a gRPC status code. ${details}` };
 }
 
@@ -55,12 +55,12 @@ export function outcomeOfReset(rstCode: number): CallStatus {
 
 /** Returns the status for a connection that could not be made, or was lost. */
 export function outcomeOfLoss(error: unknown): CallStatus {
-  return { code: status.UNAVAILABLE, details: error === undefined ? 'the connection was lost' : textOf(error) };
+  return { code: status.UNAVAILABLE, details: error === undefined ? 'the connection was lost' : describeCause(error) };
 }
 
-function textOf(error: unknown): string {
+function describeCause(error: unknown): string {
   // A host name with several addresses has one error for each address.
-  if (error instanceof AggregateError && error.message === '') return error.errors.map(textOf).join('; ');
+  if (error instanceof AggregateError && error.message === '') return error.errors.map(describeCause).join('; ');
   if (!(error instanceof Error)) return String(error);
   const { code } = error as NodeJS.ErrnoException;
   return code === undefined || error.message.includes(code) ? error.message : `${error.message} (${code})`;

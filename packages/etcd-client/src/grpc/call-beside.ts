@@ -32,13 +32,13 @@ export function callBeside(
       signal?.removeEventListener('abort', abort);
       resolve(outcome);
     };
-    const breakOff = (failure: CallStatus): void => {
+    const failCall = (failure: CallStatus): void => {
       end({ ok: false, failure });
       stream.close(constants.NGHTTP2_CANCEL);
     };
-    const abort = (): void => breakOff({ code: status.CANCELLED, details: 'cancelled here' });
+    const abort = (): void => failCall({ code: status.CANCELLED, details: 'cancelled here' });
     const timer = new ResponseTimer(() => {
-      breakOff(unanswered(`no answer within ${stretched(timeoutMs) / 1_000} s`));
+      failCall(unanswered(`no answer within ${stretched(timeoutMs) / 1_000} s`));
     }, timeoutMs);
     stream.on('response', (headers) => {
       serverStatus = outcomeOfHeaders(headers) ?? outcomeOfResponse(headers);
@@ -51,7 +51,7 @@ export function callBeside(
     // The error can be ignored, because a `close` event follows.
     stream.on('error', () => undefined);
     stream.once('close', () => {
-      if (serverStatus?.code === status.OK) end(answerIn(Buffer.concat(chunks)));
+      if (serverStatus?.code === status.OK) end(readSingleMessage(Buffer.concat(chunks)));
       else if (serverStatus !== undefined) end({ ok: false, failure: serverStatus });
       else if (session.closed || session.destroyed) end(undefined);
       else end({ ok: false, failure: outcomeOfReset(stream.rstCode ?? constants.NGHTTP2_NO_ERROR) });
@@ -62,8 +62,10 @@ export function callBeside(
   });
 }
 
-function answerIn(bytes: Buffer): UnaryOutcome {
-  const isOne = bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
-  if (isOne) return { ok: true, message: bytes.subarray(PREFIX_BYTES) };
+function readSingleMessage(bytes: Buffer): UnaryOutcome {
+  // gRPC's prefix is one byte for the compression flag, which must be 0, and four bytes for the length.
+  const isOneMessage =
+    bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
+  if (isOneMessage) return { ok: true, message: bytes.subarray(PREFIX_BYTES) };
   return { ok: false, failure: { code: status.INTERNAL, details: 'the response is not exactly one message' } };
 }

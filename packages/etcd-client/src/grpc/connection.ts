@@ -54,10 +54,7 @@ export const REQUIRE_LEADER = { requireLeader: true } as const;
 /** Maximum time a login waits for a leader: an election takes one to two seconds with etcd's defaults. */
 const ELECTION_MS_MAX = 3_000;
 const ELECTION_PAUSE_MS = 250;
-/**
- * The timeout for retrying a login that got no answer. The timeout is short, because the retry only checks for a missing leader, which a
- * member reports immediately.
- */
+/** The timeout for retrying an unanswered login. It is short, because the retry only checks for a missing leader, reported at once. */
 const LEADER_ANSWER_MS_MAX = 2_000;
 
 interface UnaryOptions extends CallOptions {
@@ -76,7 +73,7 @@ export function openTlsFiles(endpoints: readonly string[], { tls }: EtcdAccess):
 
 /**
  * The connection to one member. This class manages the gRPC channel and logins, and converts errors to the error codes of etcd-ops. It
- * retries a call only if the auth token has expired, and then only once, after a new login.
+ * repeats a call only after a new login, as the maintenance user, or if the shared connection of a watch has closed.
  */
 export class EtcdConnection implements Disposable {
   readonly endpoint: string;
@@ -89,10 +86,7 @@ export class EtcdConnection implements Disposable {
   readonly #streams = new Map<MessageCall, TlsMaterial | undefined>();
   #closed = false;
 
-  /**
-   * Prepares the connection, but does not connect yet.
-   * @throws EtcdOpsError CONFIG_INVALID or ETCD_TLS.
-   */
+  /** Prepares the connection, but does not connect yet. Throws CONFIG_INVALID or ETCD_TLS for unusable settings. */
   constructor(endpoint: string, access: EtcdAccess, files: TlsFiles | undefined = openTlsFiles([endpoint], access)) {
     const address = parseEndpoint(endpoint, access.tls);
     this.endpoint = endpoint;
@@ -114,7 +108,7 @@ export class EtcdConnection implements Disposable {
     for (const stream of this.#streams.keys()) stream.fail(CLOSED_HERE);
   }
 
-  /** @throws EtcdOpsError naming the endpoint and the call. */
+  /** Makes a call. If etcd denies it to the capture user, it may be repeated as the maintenance user. Errors name the endpoint. */
   async unary(method: RpcMethod, request: Buffer, options: UnaryOptions = {}): Promise<Buffer> {
     const first = await this.#callWithLogin(method, request, options);
     if (first.ok) return first.message;
@@ -130,6 +124,7 @@ export class EtcdConnection implements Disposable {
   async #callWithLogin(method: RpcMethod, request: Buffer, options: UnaryOptions): Promise<UnaryOutcome> {
     const token = await this.token(options.signal, method);
     const first = await this.#attempt(method, request, token, options);
+    // `noteFailure` drops a token that may have caused a timeout, and `needsLogin` drops one that etcd has rejected.
     if (!first.ok) this.#logins.noteFailure(first.failure, token);
     if (first.ok || !this.needsLogin(first.failure, token)) return first;
     return await this.#attempt(method, request, await this.token(options.signal, method), options);
@@ -182,6 +177,7 @@ export class EtcdConnection implements Disposable {
     return this.#logins.watchNeedsLogin(failure, token);
   }
 
+  /** Converts a failed call to an error, without the TLS diagnosis of `explained`. */
   failure(method: RpcMethod, outcome: CallStatus, signal?: AbortSignal): EtcdOpsError {
     const callSite = this.#callSite(method);
     return signal?.aborted === true ? abortedCall(callSite, signal) : etcdFailure(callSite, outcome);
@@ -217,6 +213,7 @@ export class EtcdConnection implements Disposable {
     return undefined;
   }
 
+  /** Logs in, and retries during a leader election. Returns the token, or undefined if etcd's authentication is off. */
   async #authenticate(auth: EtcdAuth): Promise<string | undefined> {
     const request = encodeAuthenticate(auth.username, await readPassword(auth));
     const deadline = performance.now() + ELECTION_MS_MAX;
@@ -256,6 +253,7 @@ export class EtcdConnection implements Disposable {
     return { endpoint: this.endpoint, call: name, ...this.#logins.describe(name) };
   }
 
+  /** Sends one request: a small read over the connection of an open stream if possible, and otherwise over the channel. */
   async #attempt(
     method: RpcMethod,
     request: Buffer,

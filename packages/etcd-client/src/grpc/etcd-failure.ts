@@ -31,7 +31,7 @@ export interface CallSite {
  * unreliable: etcd reports many auth failures with code 2 or 14, and an expired token with 16, with 2, or inside a watch response. Source:
  * etcd's api/v3rpc/rpctypes/error.go and server/auth/store.go.
  */
-const TEXTS: readonly (readonly [RegExp, SpecificCode])[] = [
+const CODES_BY_TEXT: readonly (readonly [RegExp, SpecificCode])[] = [
   [/required revision has been compacted/, 'ETCD_COMPACTED'],
   [
     /invalid auth token|permission denied|user name is empty|authentication failed|revision (in header|of auth store) is old/,
@@ -61,9 +61,9 @@ const WRONG_PASSWORD = /authentication failed|user name not found/;
 
 /** Translates a failed call into the project's error codes; the message names the endpoint and the call. */
 export function etcdFailure(callSite: CallSite, failure: CallStatus): EtcdOpsError {
-  const code = codeOf(failure);
+  const code = classifyFailure(failure);
   const serverText = withoutJargon(failure.details) || 'no reason given';
-  const explanation = code === 'ETCD_AUTH' ? refusal(callSite, serverText) : undefined;
+  const explanation = code === 'ETCD_AUTH' ? explainAuthFailure(callSite, serverText) : undefined;
   return new EtcdOpsError(code, {
     message: `${callSite.call} at ${callSite.endpoint}: ${explanation === undefined ? serverText : `${explanation} (etcd: ${serverText})`}`,
     facts: {
@@ -79,8 +79,7 @@ export function etcdFailure(callSite: CallSite, failure: CallStatus): EtcdOpsErr
 }
 
 function passwordRemedy({ passwordFile }: CallSite): LocalizedText {
-  // Do not mention the password file if the user typed the password. etcd-ops then keeps it in a temporary file, which the user cannot
-  // correct.
+  // A typed password is kept in a temporary file, which the user cannot correct, so that file is not mentioned.
   if (passwordFile === undefined || isInSecretFolder(passwordFile)) {
     return { en: 'Check the user name and the password.', zh: '请检查用户名及其密码。' };
   }
@@ -96,7 +95,7 @@ function withoutJargon(details: string): string {
 }
 
 /** Explains an authentication or permission error in consistent words, because etcd's own message varies by call and version. */
-function refusal(callSite: CallSite, serverText: string): string | undefined {
+function explainAuthFailure(callSite: CallSite, serverText: string): string | undefined {
   const { user, needs } = callSite;
   if (lacksLogin(callSite, serverText)) {
     return 'etcd requires a login, but no credentials were given';
@@ -119,6 +118,7 @@ function lacksLogin({ user }: CallSite, serverText: string): boolean {
 
 /** True when a new login may help: the token expired, the server lost it, or auth was enabled meanwhile. */
 export function isTokenFailure(failure: CallStatus): boolean {
+  // "authentication failed" means a wrong password, which a new login does not fix.
   return (
     TOKEN_TEXT.test(failure.details) || (failure.code === status.UNAUTHENTICATED && !failure.details.includes('failed'))
   );
@@ -129,10 +129,7 @@ export function isDenied({ details }: CallStatus): boolean {
   return details.includes('permission denied');
 }
 
-/**
- * Returns the error for a call that was aborted by its signal. If a timeout aborted the signal, the error says that the member did not
- * respond, and not that the call was cancelled.
- */
+/** Returns the error for a call that its signal has aborted. After a timeout, it says that the member did not respond. */
 export function abortedCall(callSite: CallSite, signal: AbortSignal | undefined): EtcdOpsError {
   if (isTimedOut(signal)) return etcdFailure(callSite, unanswered('no answer in time'));
   return new EtcdOpsError('CANCELLED', {
@@ -141,8 +138,8 @@ export function abortedCall(callSite: CallSite, signal: AbortSignal | undefined)
   });
 }
 
-function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {
-  for (const [text, result] of TEXTS) if (text.test(details)) return result;
+function classifyFailure({ code, details, isUnanswered }: CallStatus): SpecificCode {
+  for (const [text, result] of CODES_BY_TEXT) if (text.test(details)) return result;
   switch (code) {
     case status.UNAUTHENTICATED:
     case status.PERMISSION_DENIED:

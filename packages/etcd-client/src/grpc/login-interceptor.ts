@@ -6,10 +6,7 @@ import type { CallToken } from './member-logins.ts';
 
 /** The only error text after which the `etcd3` client retries a call (see its lib/errors.js). */
 const EXPIRED = 'etcdserver: invalid auth token';
-/**
- * The RPC method for which the token is requested. The method determines which etcd user logs in. For Range, that is the user that reads
- * and writes keys, and not the maintenance user.
- */
+/** The method for which the token is requested. It selects the etcd user that reads and writes keys, not the maintenance user. */
 const RANGE = { service: 'KV', name: 'Range' };
 
 /**
@@ -34,7 +31,8 @@ export class ClientLogin implements Disposable {
         const end = (code: status, details: string): void =>
           listener.onReceiveStatus({ code, details, metadata: new Metadata() });
         const begin = async (): Promise<void> => {
-          const loginOrRefusal = await this.#token().catch(refusalOf);
+          const loginOrRefusal = await this.#token().catch(toGrpcStatus);
+          // An array is the gRPC code and message of a failed login.
           if (Array.isArray(loginOrRefusal)) return end(...loginOrRefusal);
           const { connection, token } = loginOrRefusal;
           // If the deadline passed during the login, report the timeout here. grpc-js has then already ended the call, and would never
@@ -45,6 +43,7 @@ export class ClientLogin implements Disposable {
           if (token.value !== undefined) metadata.set('token', token.value);
           next(metadata, {
             onReceiveStatus: (outcome, report) => {
+              // If etcd rejects a cached token, `needsLogin` drops it, and `EXPIRED` makes `etcd3` repeat the call with a new one.
               const isOutdated = connection.needsLogin(outcome, token) && token.isReused;
               report(isOutdated ? { ...outcome, details: EXPIRED } : outcome);
             },
@@ -58,6 +57,7 @@ export class ClientLogin implements Disposable {
     for (const connection of this.#connections) connection[Symbol.dispose]();
   }
 
+  /** Gets a token from the member that last answered, or else from each of the others in turn. */
   async #token(): Promise<{ connection: EtcdConnection; token: CallToken }> {
     const count = this.#connections.length;
     for (let tried = 1; ; tried++) {
@@ -74,7 +74,7 @@ export class ClientLogin implements Disposable {
 }
 
 /** Returns only etcd's own message, because the caller adds the call and the user. */
-function refusalOf(error: unknown): [status, string] {
+function toGrpcStatus(error: unknown): [status, string] {
   if (!isEtcdOpsError(error, 'ETCD_AUTH')) return [status.UNAVAILABLE, describeError(error)];
   return [status.UNAUTHENTICATED, String(error.facts['etcdSaid'] ?? describeError(error))];
 }

@@ -8,9 +8,10 @@ const PASSWORD_BYTES_MAX = 64 * 1024;
 export class Login {
   readonly auth: EtcdAuth;
   readonly #authenticate: (auth: EtcdAuth) => Promise<string | undefined>;
-  #pending: Promise<string | undefined> | undefined;
+  /** The current login, whether it is still running or has succeeded. */
+  #login: Promise<string | undefined> | undefined;
   #token: string | undefined;
-  #settled = false;
+  #hasToken = false;
 
   /** `authenticate` returns undefined when etcd's auth is off. */
   constructor(auth: EtcdAuth, authenticate: (auth: EtcdAuth) => Promise<string | undefined>) {
@@ -20,7 +21,7 @@ export class Login {
 
   /** True if a login has already happened, so that `token` returns the cached token. */
   get isLoggedIn(): boolean {
-    return this.#pending !== undefined && this.#settled;
+    return this.#login !== undefined && this.#hasToken;
   }
 
   /**
@@ -28,21 +29,22 @@ export class Login {
    * next call tries again.
    */
   token(): Promise<string | undefined> {
-    if (this.#pending !== undefined) return this.#pending;
-    this.#settled = false;
-    const pending = this.#authenticate(this.auth);
-    this.#pending = pending;
-    pending.then(
+    if (this.#login !== undefined) return this.#login;
+    this.#hasToken = false;
+    const login = this.#authenticate(this.auth);
+    this.#login = login;
+    login.then(
       (token) => {
-        if (this.#pending !== pending) return;
+        // Ignore the result of a login that has been replaced.
+        if (this.#login !== login) return;
         this.#token = token;
-        this.#settled = true;
+        this.#hasToken = true;
       },
       () => {
-        if (this.#pending === pending) this.#pending = undefined;
+        if (this.#login === login) this.#login = undefined;
       },
     );
-    return pending;
+    return login;
   }
 
   /**
@@ -50,11 +52,12 @@ export class Login {
    * same rejected token one after another.
    */
   forget(token: string | undefined): void {
-    if (this.#settled && this.#token === token) this.#pending = undefined;
+    if (this.#hasToken && this.#token === token) this.#login = undefined;
   }
 
+  /** Drops the token, whichever it is. A login that is still running is kept. */
   drop(): void {
-    if (this.#settled) this.#pending = undefined;
+    if (this.#hasToken) this.#login = undefined;
   }
 }
 
@@ -95,10 +98,8 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   }
 }
 
-/**
- * Returns whether the error means that a password file is missing on this host. If a second etcd user is configured, that user may still
- * work.
- */
+/** Returns whether the error means that a password file is missing on this host. A second etcd user may then still work. */
 export function isPasswordMissing(error: unknown): boolean {
+  // `readPassword` gives the error of the file system as the cause, and only such an error has `syscall`.
   return isEtcdOpsError(error, 'ETCD_AUTH') && error.cause instanceof Error && 'syscall' in error.cause;
 }

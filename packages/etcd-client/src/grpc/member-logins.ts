@@ -32,10 +32,7 @@ export class MemberLogins {
   readonly #logins = new Map<EtcdAuth, Login>();
   /** If the password of an etcd user is not available on this host, this map gives the user to log in as instead. */
   readonly #fallbackUsers = new Map<CredentialName, FallbackUser>();
-  /**
-   * The names of the calls that this member denied to the etcd user that reads keys (`capture`). From then on, these calls are made as the
-   * user with the role root (`maintenance`).
-   */
+  /** The names of the calls that this member denied to the `capture` user. From then on, the `maintenance` user makes them. */
   readonly #rootCalls = new Set<string>();
 
   constructor(access: EtcdAccess, authenticate: (auth: EtcdAuth) => Promise<string | undefined>) {
@@ -43,10 +40,7 @@ export class MemberLogins {
     this.#authenticate = authenticate;
   }
 
-  /**
-   * Returns the auth token for this call, and logs in first if necessary. A cluster may have two etcd users. If the password of the user
-   * for this call is not available on this host, the second user is tried.
-   */
+  /** Returns the token for this call, after a login if necessary. If its user's password is not on this host, the other user is tried. */
   async token(call: string): Promise<CallToken> {
     const name = this.#credentialFor(call);
     let passwordError: unknown;
@@ -67,10 +61,7 @@ export class MemberLogins {
     return NO_TOKEN;
   }
 
-  /**
-   * Returns true if etcd has rejected the token. The token is then dropped, so the next `token` call logs in again. If no token is passed,
-   * all logins are dropped.
-   */
+  /** Returns true if etcd has rejected the token, and drops it, so that `token` logs in again. Without a token, all are dropped. */
   needsLogin(failure: CallStatus, token?: CallToken): boolean {
     return isTokenFailure(failure) && this.#forget(token);
   }
@@ -89,6 +80,7 @@ export class MemberLogins {
    * `permission denied` if the watch has an outdated token. Source: server/etcdserver/api/v3rpc/watch.go.
    */
   watchNeedsLogin(failure: CallStatus, token?: CallToken): boolean {
+    // A token from a fresh login cannot be outdated. Without a token, assume that it may be.
     const mayBeOutdated = isDenied(failure) && token?.isReused !== false;
     return (mayBeOutdated || isTokenFailure(failure)) && this.#forget(token);
   }
@@ -124,6 +116,7 @@ export class MemberLogins {
     return login;
   }
 
+  /** Drops the given token, or all tokens if none is given. Returns false if no user is involved, so that a new login cannot help. */
   #forget(token: CallToken | undefined): boolean {
     if (this.#logins.size === 0) return false;
     if (token === undefined) for (const login of this.#logins.values()) login.drop();

@@ -9,10 +9,7 @@ import type { CallStatus } from './etcd-failure.ts';
 import type { UnaryOutcome } from './unary-call.ts';
 
 export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'onData'> {
-  /**
-   * Receives one message, whose buffer is valid only until this callback returns. The next message is delivered only after `readNext` is
-   * called.
-   */
+  /** Receives one message, whose buffer is valid only until this callback returns. The next one is delivered only after `readNext`. */
   onMessage(message: Buffer, isPart: boolean): void;
   /**
    * If set, a larger message is delivered in parts of about this size while it arrives. Each part consists of whole protobuf fields, and
@@ -23,10 +20,7 @@ export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'o
   admit?: ((messageBytes: number) => Promise<void> | undefined) | undefined;
 }
 
-/**
- * A message that arrives in pieces is assembled in a buffer. The buffer's size is rounded up to a multiple of this value, so that the
- * buffer can be reused for a slightly larger message.
- */
+/** The size of the buffer that assembles a message is rounded up to a multiple of this, so that it can be reused for a larger one. */
 const BUFFER_BYTES_STEP = 256 * 1024;
 const NOTHING = Buffer.alloc(0);
 
@@ -45,13 +39,15 @@ export class MessageCall {
   /** The number of bytes that have been read of the current message's length prefix. */
   #prefixBytes = 0;
   /** The length of the current message, minus any parts that were already delivered. */
-  #length = 0;
+  #messageBytes = 0;
+  /** The number of bytes of the current message that are in `#buffer`. */
   #gatheredBytes = 0;
   /** A large message is delivered in parts. This is the length of the most recently delivered part, which is still in the buffer. */
   #deliveredBytes = 0;
   #buffer: Buffer = NOTHING;
   #isNextWanted = false;
   #awaitsAdmission = false;
+  /** True while `#read` is running, and so during `onMessage`. */
   #reading = false;
   #paused = false;
   #ended = false;
@@ -76,10 +72,7 @@ export class MessageCall {
     return this.#receivedBytes;
   }
 
-  /**
-   * True while the `admit` callback is delaying the next message. During that time, a lack of data does not mean that the server is
-   * unresponsive.
-   */
+  /** True while the `admit` callback delays the next message. A lack of data then does not mean that the server is unresponsive. */
   get awaitsAdmission(): boolean {
     return this.#awaitsAdmission;
   }
@@ -96,6 +89,7 @@ export class MessageCall {
   /** Requests the next message, which is never delivered synchronously. */
   readNext(): void {
     this.#isNextWanted = true;
+    // A running `#read` continues by itself. A paused one first finishes its chunk, and only then lets more data arrive.
     if (!this.#paused || this.#reading) return;
     this.#paused = false;
     setImmediate(() => {
@@ -119,7 +113,7 @@ export class MessageCall {
     try {
       while (!this.#ended && this.#position < this.#chunk.length) {
         if (!this.#isNextWanted || this.#awaitsAdmission) return this.#pause();
-        const message = this.#next();
+        const message = this.#parseNext();
         if (message === undefined) continue;
         this.#isNextWanted = false;
         this.#options.onMessage(message, this.#deliveredBytes > 0);
@@ -128,49 +122,49 @@ export class MessageCall {
       this.#reading = false;
     }
     this.#chunk = NOTHING;
-    if (this.#prefixBytes === 0 || this.#ended) this.#free();
+    // Keep the buffer only while a message is incomplete.
+    if (this.#prefixBytes === 0 || this.#ended) this.#freeBuffer();
   }
 
-  /**
-   * Pauses the stream if the reader has received a message, or a part of one, and has not yet requested the next. The stream is never
-   * paused at any other point.
-   */
+  /** Pauses the stream until the reader requests the next message or part, or until `admit` allows it. */
   #pause(): void {
-    if (this.#prefixBytes === 0) this.#free();
+    if (this.#prefixBytes === 0) this.#freeBuffer();
     this.#paused = true;
     this.#call.pause();
   }
 
   /** Continues parsing the current chunk, and returns a message or a part once it is complete. */
-  #next(): Buffer | undefined {
+  #parseNext(): Buffer | undefined {
     if (this.#prefixBytes < PREFIX_BYTES) {
       if (!this.#readPrefixByte(this.#chunk[this.#position++]!) || !this.#isAdmitted()) return undefined;
     }
     if (this.#deliveredBytes > 0) this.#dropPart();
     const chunk = this.#chunk;
-    const left = this.#length - this.#gatheredBytes;
-    const end = Math.min(this.#position + left, chunk.length);
+    const missingBytes = this.#messageBytes - this.#gatheredBytes;
+    const end = Math.min(this.#position + missingBytes, chunk.length);
     const start = this.#position;
     this.#position = end;
-    const isWhole = end - start === left;
-    if (isWhole && this.#gatheredBytes === 0) {
+    const isComplete = end - start === missingBytes;
+    // A message that lies within one chunk is delivered without a copy. Any other is gathered in the buffer.
+    if (isComplete && this.#gatheredBytes === 0) {
       this.#prefixBytes = 0;
       return chunk.subarray(start, end);
     }
     this.#reserve(this.#gatheredBytes + end - start);
     chunk.copy(this.#buffer, this.#gatheredBytes, start, end);
     this.#gatheredBytes += end - start;
-    if (!isWhole) return this.#nextPart();
+    if (!isComplete) return this.#nextPart();
     this.#gatheredBytes = 0;
     this.#prefixBytes = 0;
-    return this.#buffer.subarray(0, this.#length);
+    return this.#buffer.subarray(0, this.#messageBytes);
   }
 
+  /** Asks `admit` about the message whose prefix was just read. If it has to wait, reading continues once the promise resolves. */
   #isAdmitted(): boolean {
-    const admission = this.#length > 0 ? this.#options.admit?.(this.#length) : undefined;
+    const admission = this.#messageBytes > 0 ? this.#options.admit?.(this.#messageBytes) : undefined;
     if (admission === undefined) return true;
     this.#awaitsAdmission = true;
-    this.#free();
+    this.#freeBuffer();
     void admission.then(() => {
       this.#awaitsAdmission = false;
       return this.readNext();
@@ -178,53 +172,55 @@ export class MessageCall {
     return false;
   }
 
+  /** Returns the complete fields that were gathered, once there are enough bytes for a part. */
   #nextPart(): Buffer | undefined {
     if (this.#gatheredBytes < (this.#options.partBytes ?? Infinity)) return undefined;
     this.#deliveredBytes = wholeFieldsLength(this.#buffer, this.#gatheredBytes);
     if (this.#deliveredBytes > 0) return this.#buffer.subarray(0, this.#deliveredBytes);
-    if (this.#gatheredBytes > RECEIVE_MESSAGE_BYTES_MAX) this.#refuse();
+    if (this.#gatheredBytes > RECEIVE_MESSAGE_BYTES_MAX) this.#failTooLarge();
     return undefined;
   }
 
+  /** Removes the delivered part from the buffer, and keeps the bytes that follow it. */
   #dropPart(): void {
     this.#buffer.copyWithin(0, this.#deliveredBytes, this.#gatheredBytes);
     this.#gatheredBytes -= this.#deliveredBytes;
-    this.#length -= this.#deliveredBytes;
+    this.#messageBytes -= this.#deliveredBytes;
     this.#deliveredBytes = 0;
   }
 
-  /** Consumes one byte of the prefix; returns true when it was the last one. */
+  /** Consumes one byte of the prefix: a compression flag, then four bytes of length. Returns true after the last byte of a valid prefix. */
   #readPrefixByte(byte: number): boolean {
     if (this.#prefixBytes++ === 0) {
-      this.#length = 0;
+      this.#messageBytes = 0;
       if (byte !== 0) {
         this.fail({ code: status.INTERNAL, details: 'a message is compressed, or is not a gRPC message' });
       }
       return false;
     }
-    this.#length = this.#length * 0x100 + byte;
+    this.#messageBytes = this.#messageBytes * 0x100 + byte;
     if (this.#prefixBytes < PREFIX_BYTES) return false;
-    if (this.#length <= RECEIVE_MESSAGE_BYTES_MAX || this.#options.partBytes !== undefined) return true;
-    this.#refuse();
+    if (this.#messageBytes <= RECEIVE_MESSAGE_BYTES_MAX || this.#options.partBytes !== undefined) return true;
+    this.#failTooLarge();
     return false;
   }
 
-  #refuse(): void {
-    const details = `a message of ${this.#length} bytes is larger than max (${RECEIVE_MESSAGE_BYTES_MAX})`;
+  #failTooLarge(): void {
+    const details = `a message of ${this.#messageBytes} bytes is larger than max (${RECEIVE_MESSAGE_BYTES_MAX})`;
     this.fail({ code: status.RESOURCE_EXHAUSTED, details });
   }
 
   /** Allocates a buffer for the whole message, or for one part. The buffer of a part grows until it holds a complete field. */
   #reserve(needed: number): void {
     if (needed <= this.#buffer.length) return;
-    const bytes = Math.min(this.#length, 2 * Math.max(needed, this.#options.partBytes ?? Infinity));
+    const bytes = Math.min(this.#messageBytes, 2 * Math.max(needed, this.#options.partBytes ?? Infinity));
     const larger = Buffer.allocUnsafeSlow(Math.ceil(bytes / BUFFER_BYTES_STEP) * BUFFER_BYTES_STEP);
     this.#buffer.copy(larger, 0, 0, this.#gatheredBytes);
-    this.#free();
+    this.#freeBuffer();
     this.#buffer = larger;
   }
 
-  #free(): void {
+  #freeBuffer(): void {
     const buffer = this.#buffer;
     this.#buffer = NOTHING;
     freeBuffer(buffer);
@@ -232,9 +228,10 @@ export class MessageCall {
 
   #end(outcome: CallStatus): void {
     this.#ended = true;
+    // A running `#read` still uses the buffer, and frees it afterwards.
     if (!this.#reading) {
       this.#chunk = NOTHING;
-      this.#free();
+      this.#freeBuffer();
     }
     this.#options.onEnd(outcome);
   }

@@ -11,10 +11,7 @@ const PROBE_TIMEOUT_MS = 3_000;
 /** The first bytes of an HTTP/2 client (RFC 9113 part 3.4): connection preface and an empty SETTINGS frame. */
 const CLIENT_PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
 
-/**
- * The interval at which new TLS files are tried again after the server has rejected them. The server may accept the new files soon, once
- * its own certificates have been replaced too.
- */
+/** How often rejected new TLS files are tried again. The server may accept them once its own certificates are replaced too. */
 const RETRY_PERIOD_MS = 5_000;
 /** Minimum interval between two diagnoses of a failed handshake. */
 const DIAGNOSIS_PERIOD_MS = 2_000;
@@ -24,7 +21,7 @@ const CUT_TEXT = /disconnected before secure TLS/;
  * The delay before a replaced channel is closed. Closing a channel fails the calls that are still waiting for it to connect, so the delay
  * is longer than any successful connection takes.
  */
-const CLOSED_AFTER_MS = 20_000;
+const CLOSE_DELAY_MS = 20_000;
 
 export interface SecureChannelOptions {
   address: EtcdAddress;
@@ -42,10 +39,11 @@ export class SecureChannel implements Disposable {
   readonly #options: SecureChannelOptions;
   #channel: Channel;
   #material: TlsMaterial | undefined;
-  #trying = false;
+  #isTestingFiles = false;
   #nextTryMs = 0;
   /** The fingerprint of the TLS files that were most recently tested. */
   #triedFingerprint = '';
+  /** The fingerprint of the TLS files whose rejection was last reported, so that it is reported only once. */
   #reportedFingerprint = '';
   #diagnosedMs = -Infinity;
   #diagnosis: Promise<EtcdOpsError | undefined> | undefined;
@@ -92,8 +90,10 @@ export class SecureChannel implements Disposable {
     return found ?? (this.#options.address.secure && CUT_TEXT.test(failure) ? this.#handshakeCut(failure) : undefined);
   }
 
+  /** Tries a TLS handshake, also with an endpoint that was given without TLS, to find out whether the server expects TLS. */
   async #probe(): Promise<EtcdOpsError | undefined> {
     const { address, tls } = this.#options;
+    // A tunnel adds TLS by itself.
     if (address.socketPath !== undefined) return undefined;
     try {
       await probeTls(address, { material: this.#material, verify: address.secure && tls?.insecureSkipVerify !== true });
@@ -103,6 +103,7 @@ export class SecureChannel implements Disposable {
       // The endpoint was given without TLS. A TLS alert or a request for a client certificate shows that the server does use TLS.
       if (!/alert|certificate/i.test(String(error))) return undefined;
     }
+    // The server speaks TLS. That is a mistake only if the endpoint was given without it.
     if (address.secure) return undefined;
     return new EtcdOpsError('ETCD_TLS', {
       message: {
@@ -122,17 +123,18 @@ export class SecureChannel implements Disposable {
     });
   }
 
+  /** Starts a test of changed TLS files in the background, unless one is running, or the same files were tested a moment ago. */
   #checkForNewTlsFiles(): void {
     const { files, onWarning } = this.#options;
     if (files === undefined || this.#closed) return;
     const fileError = files.poll();
     if (fileError !== undefined) onWarning(fileError);
     const { newest } = files;
-    if (newest.fingerprint === this.#material?.fingerprint || this.#trying) return;
+    if (newest.fingerprint === this.#material?.fingerprint || this.#isTestingFiles) return;
     if (newest.fingerprint === this.#triedFingerprint && performance.now() < this.#nextTryMs) return;
-    this.#trying = true;
+    this.#isTestingFiles = true;
     void this.#tryMaterial(newest).finally(() => {
-      this.#trying = false;
+      this.#isTestingFiles = false;
     });
   }
 
@@ -143,8 +145,7 @@ export class SecureChannel implements Disposable {
     try {
       await probeTls(address, { material, verify: tls?.insecureSkipVerify !== true });
     } catch (error) {
-      // Report only TLS errors. Any other error, such as an unreachable server, does not mean that the server has rejected the new TLS
-      // files.
+      // Report only TLS errors, because another error, such as an unreachable server, is no rejection of the new files.
       if (isTlsText(error) && this.#reportedFingerprint !== material.fingerprint) {
         this.#reportedFingerprint = material.fingerprint;
         const { message } = tlsFailure(address.endpoint, error, tls);
@@ -158,7 +159,7 @@ export class SecureChannel implements Disposable {
     const old = this.#channel;
     this.#material = material;
     this.#channel = this.#open(material);
-    this.#replacedChannels.set(old, setTimeout(() => this.#close(old), CLOSED_AFTER_MS).unref());
+    this.#replacedChannels.set(old, setTimeout(() => this.#close(old), CLOSE_DELAY_MS).unref());
   }
 
   #close(old: Channel): void {

@@ -71,14 +71,16 @@ export class TlsFiles {
       return undefined;
     }
     const { error } = this.#lastPoll;
-    const before = this.#lastError;
-    if (before === `told ${error.message}`) return undefined;
-    this.#lastError = before === error.message ? `told ${error.message}` : error.message;
-    return before === error.message ? error : undefined;
+    // An error is remembered the first time, reported the second time, and ignored from then on.
+    const previousError = this.#lastError;
+    if (previousError === `told ${error.message}`) return undefined;
+    this.#lastError = previousError === error.message ? `told ${error.message}` : error.message;
+    return previousError === error.message ? error : undefined;
   }
 
   #pollNow(): Poll {
     const signature = this.#signatureOfFiles();
+    // After a failure, the files are read again even if their metadata is unchanged.
     if (signature === this.#signature && this.#lastPoll.kind !== 'bad') return { kind: 'same' };
     try {
       const material = load(this.#tls);
@@ -114,12 +116,13 @@ function load(tls: EtcdTlsAccess): TlsMaterial {
     });
   }
   const fingerprint = createHash('sha256');
+  // The length before each file keeps different sets of files from giving the same hash.
   for (const pem of [ca, cert, key]) fingerprint.update(`${pem?.length ?? -1}:`).update(pem ?? '');
   try {
     const context = createSecureContext({ ca, cert, key });
     return { context, fingerprint: fingerprint.digest('hex') };
   } catch (error) {
-    throw unusable(tls, error);
+    throw unusableFilesError(tls, error);
   }
 }
 
@@ -129,10 +132,7 @@ export interface TlsTexts {
   key: string | undefined;
 }
 
-/**
- * Reads the files of a cluster as PEM that OpenSSL accepts.
- * @throws EtcdOpsError ETCD_TLS naming the file and the reason.
- */
+/** Reads the files of a cluster as PEM that OpenSSL accepts. Throws ETCD_TLS with the file and the reason. */
 export function readTlsFiles({ caFile, certFile, keyFile }: EtcdTlsAccess): TlsTexts {
   return {
     ca: readFile(caFile, 'certificates'),
@@ -174,12 +174,12 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
   }
 }
 
-function unusable({ caFile, certFile, keyFile }: EtcdTlsAccess, error: unknown): EtcdOpsError {
-  const mismatch =
+function unusableFilesError({ caFile, certFile, keyFile }: EtcdTlsAccess, error: unknown): EtcdOpsError {
+  const isKeyMismatch =
     error instanceof Error && /key values mismatch|KEY_VALUES_MISMATCH|KEY_TYPE_MISMATCH/i.test(String(error));
   const files = [caFile, certFile, keyFile].filter((path) => path !== undefined).join(', ');
   return new EtcdOpsError('ETCD_TLS', {
-    message: mismatch
+    message: isKeyMismatch
       ? {
           en: `The TLS key ${keyFile} does not belong to the certificate ${certFile}`,
           zh: `TLS 私钥 ${keyFile} 与证书 ${certFile} 不匹配`,

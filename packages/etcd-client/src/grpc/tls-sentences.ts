@@ -1,7 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '../access.ts';
 
-/** Explanations of handshake failures, by the codes and texts of OpenSSL and Node.js. A refusal by the server arrives as a TLS alert. */
 type Explain = (tls: EtcdTlsAccess) => string;
 
 const ownCertificate = ({ certFile }: EtcdTlsAccess): string =>
@@ -12,6 +11,7 @@ const UNKNOWN_CA =
 const CLIENT_CERTIFICATE_WANTED =
   /alert (certificate required|number 116|bad certificate)|ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE)/i;
 
+/** Explanations of handshake failures, by the texts of OpenSSL and Node.js. A refusal by the server arrives as a TLS alert. */
 const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
   [
     /alert (certificate required|number 116)|ALERT_CERTIFICATE_REQUIRED/i,
@@ -57,8 +57,8 @@ const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
 /** Returns one sentence that explains what is wrong with TLS at this endpoint, followed by the library's own text. */
 export function tlsFailure(endpoint: string, error: unknown, tls: EtcdTlsAccess = {}): EtcdOpsError {
   const text = textOf(error);
-  const say = SENTENCES.find(([pattern]) => pattern.test(text))?.[1];
-  const sentence = say === undefined ? 'the TLS handshake failed' : say(tls);
+  const explain = SENTENCES.find(([pattern]) => pattern.test(text))?.[1];
+  const sentence = explain === undefined ? 'the TLS handshake failed' : explain(tls);
   return new EtcdOpsError('ETCD_TLS', {
     message: `${endpoint}: ${sentence} (${shortTextOf(error)})`,
     facts: { endpoint, ...(lacksCertificates(text, tls) && { lacks: 'certificates' }) },

@@ -9,10 +9,7 @@ import type { ReadableState } from './source-state.ts';
 export interface Difference {
   /** The key as it is named at the target. */
   key: Buffer;
-  /**
-   * How the key differs. `missing` means that only the source has it, and `extra` that only the target has it. `value` and `lease` mean
-   * that both have it, but with a different value or lease.
-   */
+  /** `missing`: only the source has the key. `extra`: only the target has it. `value`, `lease`: both have it, but that part differs. */
   kind: 'missing' | 'extra' | 'value' | 'lease';
   /** The value at the source; undefined for `extra`. */
   value: Buffer | undefined;
@@ -39,20 +36,19 @@ export async function* compareSides(options: CompareOptions): AsyncGenerator<Dif
   for await (const differences of comparePages(options)) yield* differences;
 }
 
-/**
- * Works like `compareSides`, but yields the differences a page at a time. This is faster: with millions of keys, a promise per key would
- * cost more than the comparison itself.
- */
+/** Works like `compareSides`, but yields a page at a time. With millions of keys, a promise per key costs more than the comparison. */
 export async function* comparePages(options: CompareOptions): AsyncGenerator<Difference[], void, undefined> {
   const { isSameLease = () => true, onKey } = options;
   const sourceCursor = new PageCursor(sourcePages(options));
   const targetCursor = new PageCursor(targetPages(options));
   while ((await Promise.all([sourceCursor.fill(), targetCursor.fill()])).some((hasMore) => hasMore)) {
     const differences: Difference[] = [];
+    // Merge the two sorted sequences until one cursor needs its next page.
     while (sourceCursor.isKnown && targetCursor.isKnown) {
       const [sourceKey, targetKey] = [sourceCursor.current, targetCursor.current];
       if (sourceKey === undefined && targetKey === undefined) break;
       onKey?.();
+      // `order` is negative if the next key is only at the source, positive if it is only at the target, and 0 if both have it.
       const order = sourceKey === undefined ? 1 : targetKey === undefined ? -1 : sourceKey.key.compare(targetKey.key);
       if (order > 0) differences.push({ key: targetKey!.key, kind: 'extra', value: undefined, lease: 0n });
       else if (order < 0) differences.push({ ...sourceKey!, kind: 'missing' });
@@ -65,6 +61,7 @@ export async function* comparePages(options: CompareOptions): AsyncGenerator<Dif
   }
 }
 
+/** Steps synchronously through the items of pages that arrive asynchronously. */
 class PageCursor<Item> {
   readonly #pages: AsyncIterator<Item[]>;
   #page: Item[] = [];

@@ -21,6 +21,7 @@ export class KeyMapping {
   toTarget(key: Uint8Array): Buffer | undefined {
     if (!startsWith(key, this.prefix)) return undefined;
     const mapped = Buffer.concat([this.toPrefix, key.subarray(this.prefix.length)]);
+    // etcd does not allow an empty key.
     return isReserved(mapped) || mapped.length === 0 ? undefined : mapped;
   }
 
@@ -43,10 +44,7 @@ export class KeyMapping {
     return startsWith(this.toPrefix, other.toPrefix) || startsWith(other.toPrefix, this.toPrefix);
   }
 
-  /**
-   * Whether the two prefixes overlap. If they do, a mirror from a cluster into the same cluster would copy the keys that it has just
-   * written.
-   */
+  /** Whether the two prefixes overlap. A mirror within one cluster would then copy the keys that it has just written. */
   get overlapsItself(): boolean {
     return startsWith(this.prefix, this.toPrefix) || startsWith(this.toPrefix, this.prefix);
   }
@@ -62,6 +60,7 @@ export class KeyMapping {
  * @throws EtcdOpsError USAGE
  */
 export function refusePattern(prefix: string, flag: string): void {
+  // Matches `*`, `.*` or `?`. The suggested prefix is the text before that, without the `^` of a regular expression.
   const wildcard = prefix.search(/\.?\*|\?/);
   if (wildcard < 0) return;
   const plain = shellWord(prefix.slice(0, wildcard).replace(/^\^/, ''));

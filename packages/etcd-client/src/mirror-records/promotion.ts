@@ -6,6 +6,7 @@ type Position = Pick<Checkpoint, 'revision' | 'source'>;
 
 /** Returns whether the target has reached or passed the revision at which the mirror is to be promoted. */
 export function hasReachedEnd({ promoteAt, promoteTimeline }: StoredRequests, { revision, source }: Position): boolean {
+  // `promoteAt` may also be absent, or `latest`.
   if (typeof promoteAt !== 'number') return false;
   const timeline = promoteTimeline ?? source.timeline;
   return source.timeline > timeline || (source.timeline === timeline && revision >= promoteAt);
@@ -23,6 +24,7 @@ export function mustUndoPart(requests: StoredRequests, position: Position & Pick
   const skips = skipsOn(source.timeline, requests);
   if (mayHaveSkipped(skips, revision)) return false;
   return (
+    // `revision` is the last complete revision, so the partly written one is the next.
     hasReachedEnd(requests, position) || skips.some((skip) => 'revision' in skip && skip.revision === revision + 1)
   );
 }
@@ -45,10 +47,7 @@ export function endNotStored({ promoteAt }: StoredRequests): EtcdOpsError {
   });
 }
 
-/**
- * Returns, as a restore target, the revision at which the mirror is to be promoted. The result is undefined if no promotion was requested,
- * or if it was requested for the newest state.
- */
+/** Returns the revision of the requested promotion as a restore target, or undefined if there is none or it is for the newest state. */
 export function promotionState({ promoteAt, promoteTimeline }: StoredRequests): RestoreTarget | undefined {
   if (typeof promoteAt !== 'number') return undefined;
   return {

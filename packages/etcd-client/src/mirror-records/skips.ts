@@ -10,8 +10,9 @@ import { startsWith, type KeyMapping } from './key-mapping.ts';
 export function skipsOn(timeline: number, { skips = [] }: StoredRequests): Skip[] {
   return skips.flatMap((skip): Skip[] => {
     if ('revision' in skip) return (skip.timeline ?? timeline) === timeline ? [skip] : [];
-    const { upTo, ...timed } = skip;
-    return [upTo?.timeline === timeline ? skip : timed];
+    // On another timeline, `upTo` has no meaning, so a skip of deletions is limited only by its time.
+    const { upTo, ...withoutUpTo } = skip;
+    return [upTo?.timeline === timeline ? skip : withoutUpTo];
   });
 }
 
@@ -29,6 +30,7 @@ export function liesAhead(
   { revision, observedMs = 0 }: { revision: number; observedMs?: number | undefined },
 ): boolean {
   if ('revision' in skip) return skip.revision > revision;
+  // A skip of deletions lasts until the mirror has passed both its time and its end revision.
   return skip.beforeMs > observedMs || (skip.upTo?.revision ?? 0) > revision;
 }
 
@@ -53,5 +55,6 @@ export function mayHaveKept(
 /** Translates a prefix of the source to the target. Returns undefined when no key below it is mirrored. */
 export function atTarget(prefix: Buffer, { prefix: from, toPrefix }: KeyMapping): Buffer | undefined {
   if (startsWith(prefix, from)) return Buffer.concat([toPrefix, prefix.subarray(from.length)]);
+  // A prefix that is shorter than the mirrored one covers all mirrored keys.
   return startsWith(from, prefix) ? toPrefix : undefined;
 }

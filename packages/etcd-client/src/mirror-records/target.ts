@@ -45,6 +45,7 @@ export type WriteOutcome = 'done' | 'changed' | 'too-large' | 'no-lease';
 export class MirrorTarget {
   readonly #keys: EtcdKeys;
   readonly #options: TargetOptions;
+  /** Identifies this process in the checkpoint. `#id` identifies the mirror, and is taken over from an existing checkpoint. */
   readonly #writer = randomBytes(8).toString('hex');
   #id = randomBytes(8).toString('hex');
   #clusterId = 0n;
@@ -101,11 +102,13 @@ export class MirrorTarget {
   /** Reads the checkpoint and the instructions, and returns the target's revision. */
   async load(): Promise<number> {
     const { name } = this.#options;
-    const [ofCheckpoint, ofRequests] = [checkpointKey(name), requestsKey(name)];
-    const { found, revision, clusterId } = await this.#retry(() => this.#keys.readTogether([ofCheckpoint, ofRequests]));
+    const [checkpointName, requestsName] = [checkpointKey(name), requestsKey(name)];
+    const { found, revision, clusterId } = await this.#retry(() =>
+      this.#keys.readTogether([checkpointName, requestsName]),
+    );
     this.#clusterId = clusterId;
-    const checkpoint = found.find(({ key }) => key.equals(ofCheckpoint));
-    const requests = found.find(({ key }) => key.equals(ofRequests));
+    const checkpoint = found.find(({ key }) => key.equals(checkpointName));
+    const requests = found.find(({ key }) => key.equals(requestsName));
     this.#checkpoint = checkpoint && decodeCheckpoint(checkpoint.key, checkpoint.value);
     this.#id = this.#checkpoint?.id ?? this.#id;
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
@@ -119,24 +122,19 @@ export class MirrorTarget {
     return revision;
   }
 
-  /**
-   * Returns whether another process has changed the mirror's two control keys since they were read. One has the operator's instructions,
-   * and the other the mirror's checkpoint. MUST NOT be called during a write.
-   */
+  /** Returns whether another process has changed the checkpoint or the requests since they were read. MUST NOT be called during a write. */
   async hasChanged(): Promise<boolean> {
     const { name } = this.#options;
-    const [ofCheckpoint, ofRequests] = [checkpointKey(name), requestsKey(name)];
-    const { found } = await this.#retry(() => this.#keys.readTogether([ofCheckpoint, ofRequests]));
+    const [checkpointName, requestsName] = [checkpointKey(name), requestsKey(name)];
+    const { found } = await this.#retry(() => this.#keys.readTogether([checkpointName, requestsName]));
     const modRevisionOf = (key: Buffer): number => found.find((one) => one.key.equals(key))?.modRevision ?? 0;
     return (
-      modRevisionOf(ofCheckpoint) !== this.#checkpointRevision || modRevisionOf(ofRequests) !== this.#requestsRevision
+      modRevisionOf(checkpointName) !== this.#checkpointRevision ||
+      modRevisionOf(requestsName) !== this.#requestsRevision
     );
   }
 
-  /**
-   * Returns whether another process of this mirror has recorded its checkpoint since this process read it. MUST NOT be called during a
-   * write.
-   */
+  /** Returns whether another process of this mirror has written the checkpoint since it was read. MUST NOT be called during a write. */
   async isTakenOver(): Promise<boolean> {
     const key = checkpointKey(this.#options.name);
     const [found] = await this.#retry(() => this.#keys.read([key]));
@@ -155,21 +153,23 @@ export class MirrorTarget {
     const checkpoint: Checkpoint = { version: 1, ...next, givesSigns: true, id: this.#id, writer: this.#writer };
     const value = encodeRecord(checkpoint);
     const key = checkpointKey(this.#options.name);
-    const before = this.#checkpointRevision;
+    const previousRevision = this.#checkpointRevision;
     return await this.#retry(async () => {
       const { outcome, revision } = await this.#keys.write(this.#guards(), [...writes, { key, value, lease: 0n }]);
       if (outcome === 'too-large' || outcome === 'no-lease') return outcome;
-      let written = revision;
+      let writtenRevision = revision;
       if (outcome === 'conflict') {
         // Check whether an earlier attempt of this transaction was applied, and only its response was lost.
         const [found] = await this.#keys.read([key]);
-        if (found === undefined || found.modRevision === before || !found.value.equals(value)) return 'changed';
-        written = found.modRevision;
+        if (found === undefined || found.modRevision === previousRevision || !found.value.equals(value))
+          return 'changed';
+        writtenRevision = found.modRevision;
       }
       this.#checkpoint = checkpoint;
-      this.#checkpointRevision = written;
-      if (written > before + 1) this.#othersRevision = written - 1;
-      if (writes.length > 0) this.#options.onWritten?.(written);
+      this.#checkpointRevision = writtenRevision;
+      // A gap between two checkpoints means that another client has written in between.
+      if (writtenRevision > previousRevision + 1) this.#othersRevision = writtenRevision - 1;
+      if (writes.length > 0) this.#options.onWritten?.(writtenRevision);
       return 'done';
     });
   }
@@ -182,26 +182,21 @@ export class MirrorTarget {
     return await this.advance(writes, this.#checkpoint!);
   }
 
-  /**
-   * Writes changes without advancing the checkpoint. The mirror uses this method while it compares all keys of the source and the target,
-   * because the order of writes does not matter then.
-   */
+  /** Writes changes without advancing the checkpoint. It is used while all keys are compared, when the order does not matter. */
   async write(writes: readonly KeyWrite[]): Promise<{ outcome: WriteOutcome; revision: number }> {
     // Compute the transaction's conditions once, before the first attempt. A retry then fails if the checkpoint has changed in the
     // meantime, for example because another full copy has begun.
     const guards = this.#guards();
     return await this.#retry(async (_, attempt) => {
       const { outcome, revision } = await this.#keys.write(guards, writes);
+      // A retry means that the response to an earlier attempt was lost.
       if (attempt > 1) this.#unconfirmedKeys.push(...writes.map(({ key }) => key));
       if (outcome === 'done') this.#options.onWritten?.(revision, this.#unconfirmedKeys.splice(0));
       return { outcome: outcome === 'conflict' ? 'changed' : outcome, revision };
     });
   }
 
-  /**
-   * Replaces the operator's instructions to the mirror, unless they have changed since they were read. With `isAtCheckpoint`, the mirror's
-   * checkpoint must be unchanged too.
-   */
+  /** Replaces the operator's requests, unless they have changed since they were read. `isAtCheckpoint` guards the checkpoint too. */
   async writeRequests(requests: StoredRequests, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
     const key = requestsKey(this.#options.name);
     const guards = isAtCheckpoint ? this.#guards() : [{ key, modRevision: this.#requestsRevision }];
@@ -223,6 +218,7 @@ export class MirrorTarget {
     return undefined;
   }
 
+  /** Returns the conditions that both control keys are unchanged since they were read. */
   #guards(): { key: Buffer; modRevision: number }[] {
     const { name } = this.#options;
     return [

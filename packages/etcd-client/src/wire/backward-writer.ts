@@ -55,6 +55,7 @@ export class BackwardWriter {
   #varint(value: number | bigint): void {
     const bytes = this.#bytes;
     if (typeof value === 'bigint' || value < 0 || value > INT32_MAX) return this.#longVarint(BigInt(value));
+    // Count the bytes first, so that the groups of seven bits can be written forwards. The top bit marks that another byte follows.
     let length = 1;
     for (let rest = value >>> 7; rest > 0; rest >>>= 7) length++;
     let at = (this.#start -= length);
@@ -63,6 +64,7 @@ export class BackwardWriter {
     bytes[at] = rest;
   }
 
+  /** Writes a varint that does not fit into 31 bits. A negative value is written as its 64-bit two's complement. */
   #longVarint(value: bigint): void {
     const groups: number[] = [];
     for (let rest = BigInt.asUintN(64, value); groups.length === 0 || rest > 0n; rest >>= 7n) {

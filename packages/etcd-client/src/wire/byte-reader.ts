@@ -35,6 +35,7 @@ export class ByteReader {
   /** A field's tag: field number << 3 | wire type. */
   tag(): number {
     const tag = this.number();
+    // A tag below 8 would have the field number 0, which does not exist.
     if (tag < 8 || tag > 0xffff_ffff) throw malformed(`${tag} is not a field tag`);
     return tag;
   }
@@ -50,6 +51,7 @@ export class ByteReader {
       return byte;
     }
     let value = byte & 0x7f;
+    // Each byte adds seven bits, lowest first, and its top bit says that another follows. Multiplying avoids the 32-bit limit of `<<`.
     for (let scale = 0x80, length = 1; length < 8; length++, scale *= 0x80) {
       if (position >= this.end) throw malformed('it ends inside a number');
       byte = bytes[position++]!;
@@ -120,6 +122,7 @@ export class ByteReader {
     this.position += length;
   }
 
+  /** Skips the value of a field. The lowest three bits of its tag are the wire type. */
   skip(tag: number): void {
     switch (tag & 7) {
       case WIRE_VARINT:

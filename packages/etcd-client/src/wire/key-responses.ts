@@ -52,6 +52,7 @@ export function decodeTransaction(bytes: Buffer): TransactionAnswer {
     if (field === 1) ({ clusterId: answer.clusterId, revision: answer.revision } = decodeHeader(reader.view()));
     else if (field === 2) answer.succeeded = reader.boolean();
     else if (field === 3) {
+      // Each ResponseOp has the result of one operation. Its field 1 is the result of a read.
       forEachField(reader.view(), (inner, operation) => {
         if (inner === 1) answer.ranges.push(decodeRange(operation.view()));
       });

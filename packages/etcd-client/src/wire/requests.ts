@@ -82,10 +82,7 @@ export function encodeMoveLeader(targetId: bigint): Buffer {
 /** An AlarmRequest with the action GET (0) and no member, which lists every alarm. */
 export const ALARM_LIST_REQUEST = EMPTY_REQUEST;
 
-/**
- * Encodes a LeaseTimeToLive request. The attached keys are requested only with `keys`, because they need a separate permission and there
- * can be many.
- */
+/** Encodes a LeaseTimeToLive request. The attached keys need a separate permission and can be many, so they come only with `keys`. */
 export function encodeLeaseTimeToLive(id: bigint, { keys = false } = {}): Buffer {
   return new ByteWriter().integer(1, id).integer(2, keys).finish();
 }

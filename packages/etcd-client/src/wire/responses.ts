@@ -171,6 +171,7 @@ export function decodeKeysOfLease(bytes: Buffer): Buffer[] {
 export function decodeLeases(bytes: Buffer): bigint[] {
   const leases: bigint[] = [];
   forEachField(bytes, (field, reader) => {
+    // Each field 2 is a LeaseStatus, whose field 1 is the ID.
     if (field !== 2) return;
     let id = 0n;
     forEachField(reader.view(), (inner, status) => {
@@ -210,6 +211,7 @@ function decodeMember(bytes: Buffer): MemberInfo {
   return member;
 }
 
+/** The index is the number of etcd's enum AlarmType. */
 const ALARM_KINDS = ['NONE', 'NOSPACE', 'CORRUPT'] as const;
 export type AlarmKind = (typeof ALARM_KINDS)[number] | 'UNKNOWN';
 

@@ -22,18 +22,21 @@ type Step = 'flag' | 'messageLength' | 'tag' | 'varint' | 'fieldLength';
  * only numbers are kept.
  */
 export class SnapshotScanner {
-  /** The field `remaining_bytes` of the newest SnapshotResponse. `lastBlobBytes` is the size of that response's `blob`. */
+  /** The field `remaining_bytes` of the newest SnapshotResponse, or -1 before the first one. */
   remainingBytes = -1;
+  /** The size of the `blob` of that response. */
   lastBlobBytes = 0;
   /** The total bytes of snapshot data (`blob` fields) received so far. */
   blobBytes = 0;
   readonly #onBlob: OnBlob;
   readonly #messageBytesMax: number;
   #step: Step = 'flag';
+  /** The number that is being read, the factor of its next byte in a varint, and the count of its bytes so far. */
   #number = 0;
   #scale = 1;
-  #digits = 0;
+  #numberBytes = 0;
   #field = 0;
+  /** The bytes of the current message that have not been read yet. */
   #messageLeft = 0;
   /** The remaining bytes of the current field, which are passed on (a blob) or skipped. */
   #fieldLeft = 0;
@@ -54,12 +57,13 @@ export class SnapshotScanner {
   push(chunk: Buffer): void {
     let position = 0;
     while (position < chunk.length) {
-      if (this.#fieldLeft > 0) position = this.#pass(chunk, position);
-      else this.#byte(chunk[position++]!);
+      if (this.#fieldLeft > 0) position = this.#consumeField(chunk, position);
+      else this.#readByte(chunk[position++]!);
     }
   }
 
-  #pass(chunk: Buffer, start: number): number {
+  /** Passes on or skips as much of the current field as the chunk has, and returns the position after that. */
+  #consumeField(chunk: Buffer, start: number): number {
     const end = Math.min(start + this.#fieldLeft, chunk.length);
     const length = end - start;
     this.#fieldLeft -= length;
@@ -68,11 +72,11 @@ export class SnapshotScanner {
       this.blobBytes += length;
       this.#onBlob(chunk, start, end);
     }
-    if (this.#fieldLeft === 0) this.#fieldEnd();
+    if (this.#fieldLeft === 0) this.#expectNextField();
     return end;
   }
 
-  #byte(byte: number): void {
+  #readByte(byte: number): void {
     switch (this.#step) {
       case 'flag':
         if (byte !== 0) {
@@ -82,10 +86,10 @@ export class SnapshotScanner {
         return;
       case 'messageLength':
         this.#number = this.#number * 0x100 + byte;
-        if (++this.#digits === LENGTH_BYTES) this.#messageBegin(this.#number);
+        if (++this.#numberBytes === LENGTH_BYTES) this.#beginMessage(this.#number);
         return;
       default:
-        this.#varintByte(byte);
+        this.#readVarintByte(byte);
     }
   }
 
@@ -93,10 +97,10 @@ export class SnapshotScanner {
     this.#step = step;
     this.#number = 0;
     this.#scale = 1;
-    this.#digits = 0;
+    this.#numberBytes = 0;
   }
 
-  #messageBegin(length: number): void {
+  #beginMessage(length: number): void {
     if (length > this.#messageBytesMax) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', {
         message: `A message of ${length} bytes is larger than the limit of ${this.#messageBytesMax} bytes`,
@@ -106,40 +110,41 @@ export class SnapshotScanner {
     this.remainingBytes = 0;
     this.lastBlobBytes = 0;
     this.#blobSeen = false;
-    this.#fieldEnd();
+    this.#expectNextField();
   }
 
-  #varintByte(byte: number): void {
+  #readVarintByte(byte: number): void {
     this.#messageLeft--;
-    if (++this.#digits > VARINT_BYTES_MAX) throw malformed(`a number is longer than ${VARINT_BYTES_MAX} bytes`);
+    if (++this.#numberBytes > VARINT_BYTES_MAX) throw malformed(`a number is longer than ${VARINT_BYTES_MAX} bytes`);
     // Beyond 2^53 the number loses precision, but it still exceeds every limit that it is compared with.
     this.#number += (byte & 0x7f) * this.#scale;
     this.#scale *= 0x80;
-    if (byte < 0x80) this.#numberEnd(this.#number);
+    if (byte < 0x80) this.#endVarint(this.#number);
     else if (this.#messageLeft === 0) throw malformed('it ends inside a number');
   }
 
-  #numberEnd(value: number): void {
+  /** Uses a complete varint as what the current step expects: a tag, the length of a field, or a value. */
+  #endVarint(value: number): void {
     switch (this.#step) {
       case 'tag':
-        this.#tag(value);
+        this.#readTag(value);
         return;
       case 'fieldLength':
         if (value > this.#messageLeft) {
           throw malformed(`a field declares ${value} bytes, but only ${this.#messageLeft} are left`);
         }
-        this.#fieldBytes(value, this.#field === BLOB);
+        this.#beginFieldBytes(value, this.#field === BLOB);
         return;
       default:
         if (this.#field === REMAINING_BYTES) {
           if (!Number.isSafeInteger(value)) throw malformed('a number is larger than 2^53 or negative');
           this.remainingBytes = value;
         }
-        this.#fieldEnd();
+        this.#expectNextField();
     }
   }
 
-  #tag(tag: number): void {
+  #readTag(tag: number): void {
     if (tag < 8 || tag > 0xffff_ffff) throw malformed(`${tag} is not a field tag`);
     this.#field = tag >>> 3;
     switch (tag & 7) {
@@ -150,10 +155,10 @@ export class SnapshotScanner {
         this.#expectMore('fieldLength');
         return;
       case WIRE_FIXED64:
-        this.#fixed(8);
+        this.#skipFixed(8);
         return;
       case WIRE_FIXED32:
-        this.#fixed(4);
+        this.#skipFixed(4);
         return;
       default:
         throw malformed(`${tag & 7} is not a wire type`);
@@ -165,25 +170,26 @@ export class SnapshotScanner {
     this.#expect(step);
   }
 
-  #fixed(length: number): void {
+  #skipFixed(length: number): void {
     if (length > this.#messageLeft) throw malformed('it ends inside a fixed-width number');
-    this.#fieldBytes(length, false);
+    const isBlob = false;
+    this.#beginFieldBytes(length, isBlob);
   }
 
-  #fieldBytes(length: number, isBlob: boolean): void {
+  #beginFieldBytes(length: number, isBlob: boolean): void {
     if (isBlob) {
-      // Reject a second blob field. Protobuf would use the last value of a field that occurs twice, but the first blob has already been
-      // passed on.
+      // Protobuf would use the last value of a repeated field, but the first blob has already been passed on.
       if (this.#blobSeen) throw malformed('it has two blob fields');
       this.#blobSeen = true;
       this.lastBlobBytes = length;
     }
     this.#inBlob = isBlob;
     this.#fieldLeft = length;
-    if (length === 0) this.#fieldEnd();
+    if (length === 0) this.#expectNextField();
   }
 
-  #fieldEnd(): void {
+  /** Expects another tag, or the prefix of the next message if this message is finished. */
+  #expectNextField(): void {
     this.#expect(this.#messageLeft > 0 ? 'tag' : 'flag');
   }
 }

@@ -48,10 +48,7 @@ export const RESPONSE_EVENT = (11 << 3) | 2;
 
 const NOTHING = Buffer.alloc(0);
 
-/**
- * Reads WatchResponses (field numbers of etcd's api/etcdserverpb/rpc.proto) without creating an object per event. Each stream has its own
- * scanner.
- */
+/** Reads the WatchResponses of one stream without creating an object per event. Source: etcd's api/etcdserverpb/rpc.proto. */
 export class WatchScanner {
   readonly #sink: RowSink;
   /** The caller sets this to stop the delivery of events immediately, even in the middle of a response. */
@@ -80,11 +77,11 @@ export class WatchScanner {
       const tag = reader.tag();
       if (tag === RESPONSE_EVENT) {
         const length = reader.length();
-        this.#event(reader.position + length);
+        this.#scanEvent(reader.position + length);
         facts.eventCount++;
       } else if (tag === RESPONSE_HEADER) {
         const length = reader.length();
-        facts.header = this.#header(reader.position + length);
+        facts.header = this.#scanHeader(reader.position + length);
       } else {
         readFact(facts, reader, tag);
       }
@@ -95,7 +92,8 @@ export class WatchScanner {
     return facts;
   }
 
-  #event(end: number): void {
+  /** Parses one Event, which ends at `end`. The reader is limited to the event meanwhile. `kvStart` is -1 until the KeyValue is found. */
+  #scanEvent(end: number): void {
     const reader = this.#reader;
     const messageEnd = reader.end;
     reader.end = end;
@@ -117,7 +115,7 @@ export class WatchScanner {
     }
     if (kvStart < 0) throw malformed('an event has no key');
     reader.end = kvEnd;
-    this.#keyValue(kvStart, kvEnd, tombstone);
+    this.#scanKeyValue(kvStart, kvEnd, tombstone);
     reader.position = end;
     reader.end = messageEnd;
   }
@@ -126,7 +124,7 @@ export class WatchScanner {
    * Parses one KeyValue. This is the hottest loop of capture, so it uses plain indexes instead of the reader. The comparisons are written
    * so that they also fail if an index is past the end of the buffer.
    */
-  #keyValue(start: number, end: number, tombstone: boolean): void {
+  #scanKeyValue(start: number, end: number, tombstone: boolean): void {
     const reader = this.#reader;
     const { bytes } = reader;
     let position = start;
@@ -139,6 +137,7 @@ export class WatchScanner {
       const tag = bytes[position++]!;
       if (tag === KV_KEY || tag === KV_VALUE) {
         let length = bytes[position++]!;
+        // A length of more than one byte is left to the reader.
         if (length >= 0x80) {
           reader.position = position - 1;
           length = reader.length();
@@ -151,8 +150,10 @@ export class WatchScanner {
           keyEnd = position;
         }
       } else if (tag === KV_CREATE_REVISION || tag === KV_VERSION) {
+        // Skip the varint, whose value is not needed.
         while (bytes[position++]! >= 0x80);
       } else {
+        // Two fields are read from behind their tag. An unknown field is read from its start, because its tag may have several bytes.
         reader.position = tag === KV_MOD_REVISION || tag === KV_LEASE ? position : fieldStart;
         if (tag === KV_MOD_REVISION) mainRevision = reader.number();
         else if (tag === KV_LEASE) lease = this.#lease.read(reader);
@@ -162,12 +163,13 @@ export class WatchScanner {
     }
     if (position !== end) throw malformed('an event ends inside a number');
     if (keyStart < 0 || mainRevision < 1) throw malformed('an event has no key or no revision');
+    // The row of a deletion is only the key field. That of a put is the whole KeyValue.
     if (tombstone) this.#sink.row(mainRevision, true, this.#value.move(bytes, keyStart, keyEnd), 0n);
     else this.#sink.row(mainRevision, false, this.#value.move(bytes, start, end), lease);
   }
 
   /** Parses a response header. A busy watch gets a response for each revision, and these headers differ only in the revision. */
-  #header(end: number): ResponseHeader {
+  #scanHeader(end: number): ResponseHeader {
     const reader = this.#reader;
     const messageEnd = reader.end;
     const header = { clusterId: 0n, memberId: 0n, revision: 0, raftTerm: 0n };
