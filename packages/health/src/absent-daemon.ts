@@ -56,6 +56,7 @@ const UNATTENDED: HealthProblem = { id: 'no-daemon', facts: { state: 'unattended
 
 /** Returns the state of a repository's lease. `nowMs` must be by the same clock as the modification times of the records. */
 export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs: number): Lease {
+  // First look for an active daemon, which holds the lease only if it is also in contact with etcd.
   const live = writers
     .filter((entry) => isLiveWriter(entry, nowMs))
     .toSorted((a, b) => b.modifiedAtMs - a.modifiedAtMs);
@@ -65,22 +66,26 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
   if (running[0] !== undefined) {
     return { state: 'cut-off', host: running[0].record.host, since: running[0].record.seenAt };
   }
-  // A restarted daemon replaces its own record with a claim. The other records may then be missing, or be from an earlier failover.
+  // No daemon is active, so judge by the last writer. A restarted daemon replaces its own record with a claim, and the other records
+  // may be missing or be from an earlier failover. A live claim is used instead then.
   const newest = lastWriter(writers);
-  const isOld = newest?.record.state === 'ended' && nowMs - newest.modifiedAtMs >= HANDOVER_MS;
-  const last = newest === undefined || isOld ? (live[0] ?? newest) : newest;
+  const endedLongAgo = newest?.record.state === 'ended' && nowMs - newest.modifiedAtMs >= HANDOVER_MS;
+  const last = newest === undefined || endedLongAgo ? (live[0] ?? newest) : newest;
   if (last === undefined) return { state: 'unused' };
   const { host, state, graceMs, isRemoved } = last.record;
   const since = new Date(last.modifiedAtMs).toISOString();
+  // No live record is in the state `writes` here, so these hosts are about to write.
   const claiming = live.map(({ record }) => record.host);
+  // A record that still says `writes` was not renewed in time.
   if (state === 'writes') return { state: 'expired', host, since };
-  const isRecent = graceMs !== undefined && isRemoved !== true && nowMs - last.modifiedAtMs < HANDOVER_MS;
-  const isReleased = isRecent || claiming.length > 0;
-  const waiting = standbys
+  const stoppedJustNow = graceMs !== undefined && isRemoved !== true && nowMs - last.modifiedAtMs < HANDOVER_MS;
+  const isReleased = stoppedJustNow || claiming.length > 0;
+  const readyStandbys = standbys
     .filter((one) => one.host !== host && one.canCapture !== false && nowMs - one.modifiedAtMs <= one.ttlMs)
     .map((one) => one.host);
-  const successors = isReleased ? [...claiming, ...waiting] : [];
-  // An idle cluster has no deltas either, so a successor also shows that these are no one-off backups.
+  const successors = isReleased ? [...claiming, ...readyStandbys] : [];
+  // A repository without deltas, a successor or an active record has only one-off backups.
+  // The successor matters because an idle cluster has no deltas either.
   const hasDeltas = inventory.timelines.some(({ deltas }) => deltas.length > 0);
   if (!hasDeltas && successors.length === 0 && !writers.some(({ record }) => record.state === 'writes')) {
     return { state: 'unused' };
@@ -136,22 +141,24 @@ export function judgeAbsence(
   { acceptsUnused = false } = {},
 ): Absence {
   const knownLeases = leases.length > 0 ? leases : [{ state: 'unused' } as const];
-  const askedProblem = judgeAsked(services, knownLeases);
+  const askedProblem = judgeAskedDaemon(services, knownLeases);
   const isExpectedToAnswer = ['silent', 'fleet-silent', 'refused', 'unreachable', 'exited'].includes(services.state);
   const isNormal = !isExpectedToAnswer && knownLeases.every(({ state }) => state === 'held');
   // Without access to the daemon, a repository without a lease may simply be the wrong one.
   const isUnusedFine = acceptsUnused || 'failure' in services || services.state === 'changing';
+  // If the asked daemon is already reported as missing, the leases add nothing.
   const perCluster = knownLeases.map((lease) =>
     askedProblem?.id === 'no-daemon' || (lease.state === 'unused' && isUnusedFine) ? [] : judgeHolder(lease, services),
   );
-  const [first] = perCluster[0]!;
-  const isSharedByAll = first !== undefined && perCluster.every(([problem]) => problem?.id === first.id);
+  // A problem that every cluster has is reported once, for the whole daemon or fleet.
+  const [firstProblem] = perCluster[0]!;
+  const isSharedByAll = firstProblem !== undefined && perCluster.every(([problem]) => problem?.id === firstProblem.id);
   if (!isSharedByAll) {
     return { problems: askedProblem === undefined ? [] : [askedProblem], ofClusters: perCluster, isNormal };
   }
   // The host of one cluster's last daemon says nothing about the other clusters.
-  const haveSameFacts = perCluster.every(([problem]) => isDeepStrictEqual(problem!.facts, first.facts));
-  const sharedProblem: HealthProblem = haveSameFacts || first.id !== 'no-daemon' ? first : UNATTENDED;
+  const haveSameFacts = perCluster.every(([problem]) => isDeepStrictEqual(problem!.facts, firstProblem.facts));
+  const sharedProblem: HealthProblem = haveSameFacts || firstProblem.id !== 'no-daemon' ? firstProblem : UNATTENDED;
   const problems =
     askedProblem === undefined || askedProblem.id === 'daemon-changing'
       ? [sharedProblem]
@@ -160,7 +167,7 @@ export function judgeAbsence(
 }
 
 /** Returns the problem of the daemon or fleet that the caller has asked. */
-function judgeAsked(services: AbsentServices, leases: readonly Lease[]): HealthProblem | undefined {
+function judgeAskedDaemon(services: AbsentServices, leases: readonly Lease[]): HealthProblem | undefined {
   switch (services.state) {
     case 'fleet-silent':
       return { id: 'no-daemon', facts: { state: 'fleet-silent' } };
@@ -168,6 +175,7 @@ function judgeAsked(services: AbsentServices, leases: readonly Lease[]): HealthP
       return { id: 'no-daemon', facts: { unreached: services.failure } };
     case 'forbidden':
     case 'refused': {
+      // If the state directory is merely unreadable, the leases may still show whether a daemon runs.
       const isShownByLeases = leases.some(({ state }) => state !== 'unknown' && state !== 'unused');
       if (services.state === 'forbidden' && isShownByLeases) return undefined;
       return { id: 'services-unknown', facts: { services: [], unreached: services.failure } };
@@ -180,12 +188,14 @@ function judgeAsked(services: AbsentServices, leases: readonly Lease[]): HealthP
         ? { id: 'standby-down', facts: { host: hostname(), isHung: true } }
         : { id: 'no-daemon', facts: {} };
     case 'exited':
+      // If any lease could be read, `judgeHolder` reports the state instead.
       return leases.every(({ state }) => state === 'unknown') ? { id: 'no-daemon', facts: {} } : undefined;
     default:
       return undefined;
   }
 }
 
+/** Returns whether every lease is held by a process other than the local daemon. The same pid on another host is another process. */
 function isHeldByOthers(leases: readonly Lease[], ownPid: number): boolean {
   const isOther = ({ process, host }: WriterRecord): boolean =>
     process !== undefined && (process.pid !== ownPid || (process.place !== pidNamespaceId() && host !== hostname()));
@@ -197,6 +207,7 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
   if (lease.state === 'held' || lease.state === 'unknown') return [];
   const since = 'since' in lease ? { since: lease.since } : {};
   if (lease.state === 'released') {
+    // This host cannot be the successor if its daemon has exited.
     const successors = lease.successors.filter((host) => local !== 'exited' || host !== hostname());
     if (successors.length > 0 || local === 'standby' || local === 'changing') {
       return [{ id: 'daemon-changing', ...since, facts: { releasedBy: lease.host } }];
@@ -208,6 +219,7 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
   if (local === 'standby') return [{ id: 'no-daemon', ...since, facts: { state: 'standing-by' } }];
   if (local === 'changing') return [{ id: 'no-daemon', ...since, facts: { state: 'starting' } }];
   if (local === 'exited') return [{ id: 'no-daemon', facts: {} }];
+  // Only an unused lease has no host here.
   if (!('host' in lease)) return [UNATTENDED];
   const state = lease.state === 'expired' ? 'expired' : 'ended';
   return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state } } }];

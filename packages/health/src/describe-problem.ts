@@ -54,9 +54,11 @@ const SENDS_REQUESTS = new Set([
 
 /** Returns a function that filters the connection flags of a daemon or fleet. It keeps the flags that a suggested command accepts. */
 export function fleetReach(flags: readonly string[]): (command: readonly string[]) => string[] {
+  // Matches both a `--nats-ops-*` flag and the value that follows it.
   const isOpsFlag = (index: number): boolean =>
     [flags[index - 1], flags[index]].some((word) => word?.startsWith('--nats-ops-'));
   return ([name = '']) =>
+    // `init` and `service` accept no connection flags.
     name === 'init' || name === 'service'
       ? []
       : flags.filter((_, index) => SENDS_REQUESTS.has(name) || !isOpsFlag(index));
@@ -76,6 +78,7 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
     words[0] === 'inspect'
       ? []
       : [...(words.includes('--cluster-name') ? [] : nameFlags), ...(options.flags?.(words) ?? [])];
+  // The advice for `nothing-proven` is itself about the missing key.
   const needsKey = options.lacksKey === true && id !== 'nothing-proven' && NEEDS_KEY.test(command.join(' '));
   return {
     id,

@@ -20,46 +20,50 @@ const ALIKE_CODES = /^(?:ETCD|IDENTITY|SECRET)_/;
 export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGroup {
   const { id, facts } = problem;
   const failure: { code: string; of?: string } | undefined = 'failure' in facts ? facts.failure : undefined;
-  const code = id === 'repository-gone' ? 'REPOSITORY_GONE' : (failure?.code ?? '');
-  const store = /^(?:STORE_|REPOSITORY_GONE)/.test(code) ? failedStore({ ...failure, code }, stores) : undefined;
+  const errorCode = id === 'repository-gone' ? 'REPOSITORY_GONE' : (failure?.code ?? '');
+  const store = /^(?:STORE_|REPOSITORY_GONE)/.test(errorCode)
+    ? failedStore({ ...failure, code: errorCode }, stores)
+    : undefined;
   if (store !== undefined) {
     const { bucket, server } = store;
-    if (isStoreOutageCode(code)) return { key: `store/${server ?? bucket}`, isOneCause: true, store: server ?? bucket };
+    // An outage affects the whole server. Any other error, such as a denied access, is grouped by its bucket and its code.
+    if (isStoreOutageCode(errorCode))
+      return { key: `store/${server ?? bucket}`, isOneCause: true, store: server ?? bucket };
     const name = server === undefined ? bucket : `${bucket} (${server})`;
-    return { key: `store/${name}/${code}`, isOneCause: true, store: name };
+    return { key: `store/${name}/${errorCode}`, isOneCause: true, store: name };
   }
-  if (SERVICE_CODES.has(code)) return { key: `services/${code}`, isOneCause: true };
-  if (ALIKE_CODES.test(code)) return { key: `failure/${code}`, isOneCause: false };
+  if (SERVICE_CODES.has(errorCode)) return { key: `services/${errorCode}`, isOneCause: true };
+  if (ALIKE_CODES.test(errorCode)) return { key: `failure/${errorCode}`, isOneCause: false };
   // An outage of many clusters stays one message, although each has its own address. A wrong address must be corrected for each cluster.
   const isOutage = problem.id === 'etcd-unreachable' && problem.facts.isNeverReached !== true;
   const texts = kindOf(id).describe(isOutage ? { ...facts, reason: undefined } : facts);
   const advice = renderOn(adviceWithLead(texts));
-  const words = createHash('sha256').update(JSON.stringify([texts.message.en, advice.en, texts.command]));
+  const textHash = createHash('sha256').update(JSON.stringify([texts.message.en, advice.en, texts.command]));
   // If changes are not uploaded and no failure is recorded, the cause is the same in all clusters: the uploader services are behind.
-  return { key: `${id}/${words.digest('hex').slice(0, 12)}`, isOneCause: id === 'not-stored' && failure === undefined };
+  return {
+    key: `${id}/${textHash.digest('hex').slice(0, 12)}`,
+    isOneCause: id === 'not-stored' && failure === undefined,
+  };
 }
 
-/**
- * Returns the store that caused a failure. If a copy failed, that is the copy's destination, unless the cluster's primary store has the
- * same error.
- */
+/** Returns the store that caused a failure. For a copy, that is its destination, unless the primary store has the same error. */
 function failedStore({ code, of = '' }: { code: string; of?: string }, stores: Stores): StoreLocation | undefined {
   const { store, storeOutage, destinations, failures = [] } = stores;
+  // `of` names the failed task. For a copy, the name of the destination follows after a dot or a space.
   const [kind, destination] = of.split(/[. ]/);
-  const isOwn = storeOutage?.code === code || failures.some((one) => one.code === code && !one.of.startsWith('copy'));
-  return kind !== 'copy' || isOwn ? store : destinations?.find(({ name }) => name === destination)?.store;
+  const primaryFailsToo =
+    storeOutage?.code === code || failures.some((one) => one.code === code && !one.of.startsWith('copy'));
+  return kind !== 'copy' || primaryFailsToo ? store : destinations?.find(({ name }) => name === destination)?.store;
 }
 
-/**
- * Returns a text such as `30 clusters with the store s3://eu (a, b and 28 more)`. It names as many clusters as fit into `lengthMax`, and at
- * least one.
- */
+/** Returns a text such as `30 clusters with the store s3://eu (a, b and 28 more)`, with the names that fit, and at least one. */
 export function describeClusters(
   clusters: readonly string[],
   { store, language, lengthMax }: { store?: string | undefined; language: Language; lengthMax: number },
 ): string {
   const names = [...new Set(clusters)].toSorted();
   let length = 0;
+  // The 2 is for the separator.
   const shown = names.filter((name, index) => (length += name.length + 2) <= lengthMax || index === 0);
   const [count, rest] = [formatCount(names.length), names.length - shown.length];
   const where =

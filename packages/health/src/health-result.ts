@@ -174,6 +174,7 @@ export function verdictResult(cluster: Assessment, options: ResultOptions): Verd
 /** Converts an assessment to its JSON form, with the quorum, each member and the verdict. */
 export function healthResult(cluster: Assessment, options: ResultOptions): HealthResult {
   const { facts, votes, equal, members } = cluster;
+  // A single member has no other to be compared with.
   const isCompared = equal.value === 'yes' && votes.voters > 1;
   return {
     clusterId: facts.clusterId.toString(16),
@@ -217,6 +218,7 @@ function memberResult(member: AssessedMember, options: ResultOptions): z.infer<t
 }
 
 export function roleOf({ name, status, isLearner }: AssessedMember): Role {
+  // A member has no name until it has started for the first time.
   if (status === undefined) return name === '' ? 'unstarted' : isLearner ? 'learner' : 'silent';
   return isLearner ? 'learner' : status.isLeader ? 'leader' : 'follower';
 }

@@ -43,6 +43,7 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
       totalBytes: stats.totalBytes,
       spooledBytes: allocatedBytes(join(path, 'spool')),
       evictionPercent: await readEvictionPercent(path, stats.totalBytes),
+      // An explicit reserve replaces both the default reserve and the kubelet's threshold.
       ...(reserveBytes !== undefined && { reserveBytes, evictionPercent: 0 }),
     };
   } catch {
@@ -50,10 +51,7 @@ export async function readHostDisk(stateDir: string, givenReserve?: number): Pro
   }
 }
 
-/**
- * Returns a problem if the disk is full, or has too little space to back up and test the database. If the user has set the reserved disk
- * space to 0 bytes, there is no warning.
- */
+/** Returns a problem if the disk is full, or has too little space to back up and test the database. A reserve of 0 gives no warning. */
 export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): HealthProblem[] {
   if (disk === undefined) return [];
   const { path, freeBytes, reserveBytes, totalBytes, spooledBytes, evictionPercent } = disk;
@@ -71,9 +69,9 @@ export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): Health
 export function describeNearlyFull(disk: HostDisk | undefined, databaseBytes = 0): LocalizedText[] {
   if (disk === undefined || configuredReserve() !== undefined || containsEtcd(disk.path) !== 'yes') return [];
   const { path, freeBytes, spooledBytes, totalBytes } = disk;
-  const share = 1 - (freeBytes + spooledBytes - WORK.databases * databaseBytes - WORK.bytes) / totalBytes;
-  if (share < NEARLY_FULL_SHARE) return [];
-  const [free, percent] = [formatBytes(freeBytes), Math.floor(100 * share)];
+  const usedShare = 1 - (freeBytes + spooledBytes - WORK.databases * databaseBytes - WORK.bytes) / totalBytes;
+  if (usedShare < NEARLY_FULL_SHARE) return [];
+  const [free, percent] = [formatBytes(freeBytes), Math.floor(100 * usedShare)];
   return [
     {
       en: `The disk that contains ${path} also holds etcd's data, and has ${free} free. Backups and test restores will temporarily fill the disk to ${percent} %.`,

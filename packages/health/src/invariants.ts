@@ -28,6 +28,7 @@ const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number)
   records: (facts, nowMs) => storedEvidence('records', facts, nowMs),
   etcd: (facts, nowMs) => {
     const etcd = observedEtcd(facts, nowMs);
+    // Watchers up to version 0.2 send no verdict. A lost quorum is then reported by a problem instead.
     return etcd === undefined || isQuotaUnknown(etcd) ? 'unknown' : truthOf(etcd.verdict?.quorum ?? 'yes');
   },
   alerts: ({ report }) =>
@@ -36,6 +37,7 @@ const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number)
 
 /** Returns whether each invariant holds. A problem can make it false or unknown. It is true only with positive evidence. */
 export function judgeInvariants(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): Invariants {
+  // A problem's rule names the invariant that it `breaks`, and those that it `obscures`, which means makes unknown.
   const rules = problems.map(ruleOf);
   const judge = (id: InvariantId): Truth => {
     if (rules.some(({ breaks }) => breaks === id)) return 'no';
@@ -50,7 +52,7 @@ export function judgeInvariants(facts: HealthFacts, problems: readonly HealthPro
 
 /** Returns the invariants whose feature is not configured. JSON reports them as true, and text output shows them as off. */
 export function unconfigured(facts: HealthFacts): InvariantId[] {
-  const chain = readBackups(facts)?.chain;
+  const chain = readableBackups(facts)?.chain;
   const isPlain = chain === undefined ? facts.report?.repository?.isPlainText : chain.recipients.length === 0;
   const isOff: Partial<Record<InvariantId, boolean | undefined>> = {
     keys: isPlain,
@@ -90,6 +92,7 @@ export function observedEtcd({ members, report }: HealthFacts, nowMs: number): E
   return isAnswered ? describeEtcd(members) : currentEtcd(report?.capture, nowMs);
 }
 
+/** Merges the evidence of several sources: any `no` wins, and otherwise any `yes`. */
 function combine(...sources: Truth[]): Truth {
   return sources.includes('no') ? 'no' : sources.includes('yes') ? 'yes' : 'unknown';
 }
@@ -98,7 +101,7 @@ function truthOf(word: string | undefined): Truth {
   return TRUTHS.find((truth) => truth === word) ?? 'unknown';
 }
 
-function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
+function readableBackups({ backups }: HealthFacts): BackupFacts | undefined {
   return backups instanceof EtcdOpsError ? undefined : backups;
 }
 
@@ -107,9 +110,10 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
  * to notice backups that have gone missing.
  */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
-  const backups = readBackups(facts);
+  const backups = readableBackups(facts);
   const ownTruth = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
   const reported = facts.report === undefined ? 'unknown' : reportedEvidence(id, facts.report, nowMs);
+  // A failure in the services' scan is ignored if a full snapshot has been stored since.
   return reported === 'no' && isReadingSuperseded(facts) ? ownTruth : combine(ownTruth, reported);
 }
 
@@ -119,8 +123,9 @@ export function isReadingSuperseded(facts: HealthFacts): boolean {
   if (report?.repository === undefined) return false;
   return (
     hasFullSinceReading(report) ||
-    (readBackups(facts)?.newestFull?.timeMs ?? 0) > Date.parse(report.repository.at) ||
-    (readBackups(facts)?.chain !== undefined && report.repository.problems.some(({ id }) => id === 'no-backup'))
+    (readableBackups(facts)?.newestFull?.timeMs ?? 0) > Date.parse(report.repository.at) ||
+    // The scan found no backup, but the caller has found one.
+    (readableBackups(facts)?.chain !== undefined && report.repository.problems.some(({ id }) => id === 'no-backup'))
   );
 }
 
@@ -129,6 +134,7 @@ function reportedEvidence(id: InvariantId, { repository, durable }: ClusterRepor
   const { restorable, invariants } = repository;
   // A restorer of version 0.5 reports only the restorable state, and no invariants.
   const truth = truthOf(invariants === undefined && id === 'chain' ? restorable && 'yes' : invariants?.[id]);
+  // A scan says nothing about a timeline that was uploaded after it.
   return truth === 'yes' && (restorable?.timeline ?? Infinity) < (durable?.timeline ?? 0) ? 'unknown' : truth;
 }
 
@@ -143,20 +149,25 @@ function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   // If deltas are disabled, each full snapshot is compared with etcd, and a missed snapshot is reported as a problem.
   if (schedules.deltaPeriodMs === 0) return 'yes';
   if (capture?.watching !== true) return 'unknown';
+  // The defaults keep a capture without a position from looking behind the store.
   const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
-  const end = repository?.restorable;
-  if (end !== undefined && (end.timeline - timeline || end.revision - Math.max(revision, headRevision)) > 0) {
+  const storedEnd = repository?.restorable;
+  if (
+    storedEnd !== undefined &&
+    (storedEnd.timeline - timeline || storedEnd.revision - Math.max(revision, headRevision)) > 0
+  ) {
     // The store has a higher revision than the watcher service reports as captured. That is harmless if the watcher's report is older than
     // the upload. If the report is clearly newer, it should include the uploaded revision, so the two histories differ.
-    if (Date.parse(capture.at) - Date.parse(end.at) > WATCHER_SILENT_MS) return 'no';
-    if (end.timeline > timeline) return 'unknown';
+    if (Date.parse(capture.at) - Date.parse(storedEnd.at) > WATCHER_SILENT_MS) return 'no';
+    if (storedEnd.timeline > timeline) return 'unknown';
   }
   return nowMs - storedMs + lagMs <= unstoredLimitMs(schedules.deltaPeriodMs) ? 'yes' : 'unknown';
 }
 
+/** Decides the same from the caller's own comparison of the backups with etcd (`compared`). */
 function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
   const { compared, writerHead } = facts;
-  const { end, record } = readBackups(facts) ?? {};
+  const { end, record } = readableBackups(facts) ?? {};
   if (compared === undefined || end === undefined) return 'unknown';
   if (compared.rows === 'other') return 'no';
   // An idle cluster may have compacted the changes of its newest revision. In that case, only the revision numbers can be compared.

@@ -46,10 +46,11 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
   const isDueToStartOrStop = (one: HealthProblem): boolean =>
     one.id === 'not-captured' && (one.facts.failure === undefined || isLostTakeover(one.facts.failure));
-  const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]).filter(
+  // While the daemon starts or stops, a capture that has not begun is expected.
+  const runningProblems = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]).filter(
     (one) => !(facts.isChanging === true && isDueToStartOrStop(one)),
   );
-  const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
+  const known = withRecovery([...withBackups(runningProblems, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);
   // `first-backup` advises waiting, which does not help while etcd cannot be read. It is dropped last, because it fails the check `chain`.
   const isBlocked = known.some(({ id }) => id === 'etcd-unreachable' || id === 'not-captured');
@@ -103,12 +104,14 @@ export function liveHead({ facts }: Assessment): LiveHead | undefined {
   return { headRevision: Math.max(...heads), clusterId: facts.clusterId.toString(16) };
 }
 
+/** Returns the problems of etcd, from the best source: the members' own answers, the watcher's report, or an alert in the repository. */
 function judgeEtcd(facts: HealthFacts, reported: HealthProblem[], nowMs: number): HealthProblem[] {
   const { report, members, alertedOutage } = facts;
   const watched = currentEtcd(report?.capture, nowMs);
   // Ignore the member status if etcd rejected the certificate or login, because that shows nothing about the cluster's health.
   const queried = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
   const endpoints = queried?.facts.endpoints ?? [];
+  // A member has answered the caller, or a majority runs at other addresses.
   if (endpoints.some(({ status }) => status !== undefined) || queried?.facts.elsewhere !== undefined) {
     const { problemsSince = {} } = report?.capture?.etcd ?? {};
     // The watcher's report of a split brain has only the member names of each side. Add each side's revisions and writes here.
@@ -117,23 +120,27 @@ function judgeEtcd(facts: HealthFacts, reported: HealthProblem[], nowMs: number)
       problem.id === 'split' ? { ...problem, facts: { ...problem.facts, states } } : problem,
     );
   }
+  // No member has answered the caller, so rely on the watcher.
   const silentSince = report?.capture?.etcd?.silentSince;
-  if (silentSince !== undefined) return [unreachable(facts, silentSince)];
+  if (silentSince !== undefined) return [unreachableProblem(facts, silentSince)];
   const problems = watched === undefined ? [] : judgeMembers(watched);
   const lostCapture = reported.find((one) => one.id === 'not-captured' && SILENCE_CODES.includes(failureCode(one)));
-  const isSilent =
+  const areEndpointsSilent =
     endpoints.length > 0 && endpoints.every(({ failure }) => SILENCE_CODES.includes(failure?.code ?? ''));
-  const isLost = watched?.members.every(({ version }) => version === undefined) !== false && lostCapture !== undefined;
-  if (alertedOutage !== undefined && report === undefined && (alertedOutage.isOfRecovery || !isSilent)) {
+  // A member without a version did not answer the watcher. The condition also holds if the watcher has no current status at all.
+  const hasWatcherLostEtcd =
+    watched?.members.every(({ version }) => version === undefined) !== false && lostCapture !== undefined;
+  // Without a report, the daemon's alert is the evidence. Silent endpoints are more precise, unless the alert is about a recovery.
+  if (alertedOutage !== undefined && report === undefined && (alertedOutage.isOfRecovery || !areEndpointsSilent)) {
     const { since, ...alerted } = alertedOutage;
     return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted } }];
   }
-  if (problems.some(({ id }) => id === 'no-quorum') || !(isSilent || isLost)) return problems;
-  return [unreachable(facts, lostCapture?.since)];
+  if (problems.some(({ id }) => id === 'no-quorum') || !(areEndpointsSilent || hasWatcherLostEtcd)) return problems;
+  return [unreachableProblem(facts, lostCapture?.since)];
 }
 
 /** Builds the problem `etcd-unreachable`. The services' error comes first, because it is the one that stops the backups. */
-function unreachable(facts: HealthFacts, since: string | undefined): HealthProblem {
+function unreachableProblem(facts: HealthFacts, since: string | undefined): HealthProblem {
   const { report, members } = facts;
   const failures: (Failure | undefined)[] = [
     report?.failures.find(({ of }) => of === 'capture'),
@@ -154,9 +161,11 @@ function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[
   const hasOutage = has('no-quorum', 'etcd-unreachable');
   const isUncaptured = hasOutage || has('not-captured');
   return problems.filter((problem) => {
-    const failure = failureClassOf(problem);
+    const failureClass = failureClassOf(problem);
+    // An outage explains every failure to reach etcd. A stopped capture explains a late upload that has no error of its own.
     return (
-      !(hasOutage && failure === 'outage') && !(isUncaptured && problem.id === 'not-stored' && failure === undefined)
+      !(hasOutage && failureClass === 'outage') &&
+      !(isUncaptured && problem.id === 'not-stored' && failureClass === undefined)
     );
   });
 }
@@ -168,6 +177,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     if (report?.repository !== undefined) return withReading(running, report, report.repository, options.nowMs);
     return [...running, ...(report === undefined ? [] : judgeLastResults(report, options.nowMs))];
   }
+  // The caller could not read the store. Use the services' view, and report the caller's own failure.
   if (backups instanceof EtcdOpsError) {
     const reported = withBackups(running, { report }, options).filter(({ id }) => id !== 'store-unreadable');
     return [...reported, { id: 'store-unreadable', facts: { failure: failureOf(backups) } }];
@@ -181,13 +191,13 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   // A daemon with a new state directory has no record of earlier backups, so only the repository can show whether a first backup exists.
   const others = running.filter((one) => one.id !== 'first-backup' && !wasUndoneElsewhere(one, report, backups));
   const isGone = others.some(({ id }) => id === 'repository-gone');
+  // An empty repository is no further problem if it is reported as gone, or if the first backup is still failing or under way.
   if (isGone && backups.newestFull === undefined) return others;
   if (backups.newestFull === undefined && report.last['full']?.ok !== true) {
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
   }
-  // Each deletion alarm leaves a pin in the repository. Decide which of these pins to report as alarms. The services know which of their
-  // own alarms are still active. Alarms that another daemon raised are taken from the services' repository scan.
+  // Each deletion alarm leaves a pin. A pin counts as an alarm only if the services' scan lists it, as it does those of other daemons.
   const scannedPins = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>
@@ -201,6 +211,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   const all = [...others, ...differing, ...additional, ...unreadByServices(report, others, options.nowMs)];
   // Keep the problems that only the services can detect. They know their most recent upload, and the content of their recipients files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
+  // Add them only for an invariant that no other problem has broken.
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
 }
 
@@ -211,6 +222,7 @@ function wasUndoneElsewhere(
   { alarmPins }: BackupFacts,
 ): boolean {
   if (problem.id !== 'deletion' || problem.facts.pin === undefined) return false;
+  // Only an alarm from before this watcher started can have been ended under another daemon, which also ends its pin.
   const isEarlier = Date.parse(problem.since ?? '') < Date.parse(watchedSince);
   return isEarlier && !alarmPins.some(({ pin }) => pin === problem.facts.pin);
 }
@@ -224,6 +236,7 @@ function unreadByServices(report: ClusterReport, known: readonly HealthProblem[]
   );
 }
 
+/** Returns the problems of the reading, without those whose ID only a newer version knows. */
 function problemsOfReading({ repository }: ClusterReport): HealthProblem[] {
   return (repository?.problems ?? []).filter(({ id }) => PROBLEM_IDS.includes(id as ProblemId)) as HealthProblem[];
 }
@@ -239,13 +252,15 @@ function withReading(
   reading: NonNullable<ClusterReport['repository']>,
   nowMs: number,
 ): HealthProblem[] {
+  // The negation makes the result true if no such task has run, because a comparison with NaN is false.
   const isReadingNewerThan = (kind: string): boolean =>
     !(Date.parse(report.last[kind]?.at ?? '') > Date.parse(reading.at));
   const found = problemsOfReading(report);
   const hasBackups = !found.some(({ id }) => id === 'no-backup' || id === 'store-unreadable');
-  const isFullMissed = report.last['full']?.ok === true && !running.some(({ id }) => id === 'repository-gone');
+  // `no-backup` counts only if a snapshot should exist, and the repository is not already reported as gone.
+  const expectsBackup = report.last['full']?.ok === true && !running.some(({ id }) => id === 'repository-gone');
   const stored = found.filter(
-    (one) => (one.id !== 'no-backup' || isFullMissed) && !(breaksInvariant(one) && hasFullSinceReading(report)),
+    (one) => (one.id !== 'no-backup' || expectsBackup) && !(breaksInvariant(one) && hasFullSinceReading(report)),
   );
   const isCurrent = hasBackups && isReadingNewerThan('full') && isReadingNewerThan('verify');
   const all = [...running, ...stored];
@@ -254,6 +269,7 @@ function withReading(
   return [
     ...running,
     ...stored.filter((one) => isNew(one, running)),
+    // If the reading is outdated or saw no backups, the results of the last tasks fill in.
     ...(isCurrent ? [] : judgeLastResults(report, nowMs).filter((one) => isNew(one, all))),
   ];
 }
@@ -268,6 +284,7 @@ function isSameProblem(one: HealthProblem, other: HealthProblem): boolean {
   return one.id === other.id;
 }
 
+/** Returns the problems that the last test restore and the last full snapshot have reported. */
 function judgeLastResults({ last, proven }: ClusterReport, nowMs: number): HealthProblem[] {
   const { at, lostKeys } = last['full'] ?? {};
   const failedProof = proven?.verdict === 'failed' ? { at: proven.at, problem: proven.problem } : undefined;

@@ -20,11 +20,13 @@ export function judgeVerdict(
   invariants: Invariants,
   { nowMs, lacksNewest }: { nowMs: number; lacksNewest: boolean },
 ): Verdict {
+  // With a report, the services judge the delay themselves.
   const ahead = facts.report === undefined ? (facts.compared?.ahead ?? 0) : 0;
   if (lacksNewest) return ahead > 0 ? { id: 'behind', ahead } : { id: 'lacks-newest' };
   if (isWell(invariants)) return { id: 'well' };
   if (invariants.chain !== 'yes') return { id: 'unchecked' };
   if (observedEtcd(facts, nowMs) === undefined) return { id: 'backups-well' };
+  // The backups are fine and etcd was observed, so only the check `etcd` is open.
   if (invariants.history === 'yes') return { id: 'quota-unknown' };
   return ahead > 0 ? { id: 'behind', ahead } : { id: 'unchecked' };
 }

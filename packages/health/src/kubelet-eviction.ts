@@ -22,18 +22,19 @@ const FLAG_FILES = [
 ];
 /** The kubelet's configuration files. Kubespray's file comes first, because its kubelet ignores the file that kubeadm leaves behind. */
 const CONFIG_FILES = ['/etc/kubernetes/kubelet-config.yaml', '/var/lib/kubelet/config.yaml'];
-/**
- * Matches the flag `--eviction-hard` and the rest of its line, up to a comment or `--eviction-soft`. A comma or a backslash continues the
- * line.
- */
+/** Matches `--eviction-hard` and the rest of its line, up to a comment or `--eviction-soft`. A comma or a backslash continues it. */
 const EVICTION_FLAG = /^[^#\r\n]*?eviction-hard[= ]((?:,\s*|\\\r?\n|(?!eviction-soft)[^#\r\n])*)/gm;
-/** Matches one threshold. The kubelet ignores spaces around its parts (`LangleSeparatedMapStringString` in k8s.io/component-base). */
+/**
+ * Matches one threshold, such as `nodefs.available<10%`, where the `<` may be escaped. The kubelet ignores spaces around its parts
+ * (`LangleSeparatedMapStringString` in k8s.io/component-base).
+ */
 const THRESHOLD = /\b([a-z]+\.[a-zA-Z]+)\s*(?:\\?<|\\u003c)\s*([\w.%]*)/g;
 
 /** Returns the percentage of a path's disk that must stay free to avoid evictions. It is 0 if no kubelet uses that disk. */
 export async function readEvictionPercent(path: string, totalBytes: number): Promise<number> {
   if (!KUBELET_FOLDERS.some(exists) || totalBytes === 0) return 0;
   const defaults = RANCHER_HOMES.some(exists) ? RANCHER_DEFAULTS : DEFAULTS;
+  // If the kubelet's files are unreadable, use the thresholds that were recorded earlier. A signal that is not listed is disabled.
   const thresholds: Thresholds = (await readEvictionHard()) ?? currentDiskRecord().evictionHard ?? defaults;
   // If a threshold cannot be parsed, use the kubelet's default, so that it is not mistaken for disabled eviction.
   const percentFor = (folders: string[], signal: keyof typeof DEFAULTS): number =>
@@ -48,7 +49,7 @@ export async function readEvictionHard(): Promise<Thresholds | undefined> {
   const flags = FLAG_FILES.map((path) => readHostFile(path) ?? '').join('\n');
   const lists = [...flags.matchAll(EVICTION_FLAG)].map(([, list]) => list!);
   const thresholdMatches = lists.flatMap((list) => [...list.matchAll(THRESHOLD)]);
-  // An empty flag turns eviction off.
+  // An empty flag, which has at most quotes, turns eviction off.
   if (thresholdMatches.length > 0 || lists.some((list) => /^[\\"']*(?:[\s\]]|$)/.test(list))) {
     return Object.fromEntries(thresholdMatches.map(([, signal, value]) => [signal!, value!]));
   }
@@ -56,12 +57,12 @@ export async function readEvictionHard(): Promise<Thresholds | undefined> {
   if (text?.includes('evictionHard') !== true) return undefined;
   const [{ isMap }, { readYaml }] = await Promise.all([import('yaml'), import('@etcd-ops/service-kit/settings-files')]);
   const { document, faults } = readYaml(text, { uniqueKeys: false, logLevel: 'silent' });
-  const given = document.get('evictionHard');
-  if (faults.length > 0 || !isMap(given)) return undefined;
+  const evictionHard = document.get('evictionHard');
+  if (faults.length > 0 || !isMap(evictionHard)) return undefined;
   return {
     // Unless `mergeDefaultEvictionSettings` is set, the kubelet applies only the eviction thresholds that the file lists.
     ...(document.get('mergeDefaultEvictionSettings') === true && DEFAULTS),
-    ...Object.fromEntries(given.items.map(({ key, value }) => [String(key), String(value)])),
+    ...Object.fromEntries(evictionHard.items.map(({ key, value }) => [String(key), String(value)])),
   };
 }
 

@@ -51,17 +51,18 @@ export async function judgeMemberDisks(
     if (disk === undefined) continue;
     hasLocal = true;
     notes.push(...unmeasuredNotes(name, disk));
-    for (const { path, freeBytes = Infinity, neededBytes } of needsOf(disk, status.dbInUseBytes)) {
+    for (const { path, freeBytes = Infinity, neededBytes } of spaceNeeds(disk, status.dbInUseBytes)) {
       if (freeBytes >= neededBytes || isSameFileSystem(path, stateDisk.path)) continue;
       problems.push({ id: 'etcd-disk-low', facts: { host: hostname(), member: name, path, freeBytes, neededBytes } });
     }
   }
-  // The result is incomplete if a member does not respond, because that member may be the one whose disk is full.
+  // Without a local member, the result is complete only if all members respond, because a silent one may be on this host.
   const isAllSeen = hasLocal || (members.length > 0 && members.every(({ status }) => status !== undefined));
   return { problems, notes, isKnown: isAllSeen && notes.length === 0 };
 }
 
-function needsOf(disk: MemberDisk, inUseBytes: number) {
+/** Returns each of a member's disks with the space that it needs: for a defragmentation, and for one more WAL file. */
+function spaceNeeds(disk: MemberDisk, inUseBytes: number) {
   if (disk.kind !== 'measured') return [];
   const { data, wal } = disk;
   const neededBytes = defragBytes(inUseBytes, { hasGrowingWal: wal === undefined });

@@ -49,10 +49,7 @@ export function findMissingCredentials({ facts: { lacks } }: EtcdOpsError): Etcd
   return lacks === 'certificates' || lacks === 'password' ? missingCredentials(lacks) : undefined;
 }
 
-/**
- * Returns why this machine cannot see etcd. Returns undefined if it can, or if the failures are evidence of a fault.
- * @param daemon What is known about the daemon's own contact with etcd.
- */
+/** Returns why this machine cannot see etcd, or undefined if it can, or if the failures and the daemon's state show a real fault. */
 export function judgeAccess(
   attempt: EtcdAttempt,
   { lease, hasReportedOutage }: { lease: Lease; hasReportedOutage: boolean },
@@ -66,17 +63,22 @@ export function judgeAccess(
       ? missingCredentials('certificates')
       : findMissingCredentials(failure),
   );
-  const isUnusable = failures.length === endpoints.length;
-  if (isUnusable && credentialErrors[0] !== undefined && !credentialErrors.includes(undefined)) {
+  const haveAllFailed = failures.length === endpoints.length;
+  // Case 1: every endpoint has failed, and each one that responded wants credentials that this machine does not have.
+  if (haveAllFailed && credentialErrors[0] !== undefined && !credentialErrors.includes(undefined)) {
     return { error: credentialErrors[0], isExpected: isBorrowed };
   }
+  // The remaining cases apply only to borrowed endpoints, on another host than the daemon's.
   if (!isBorrowed || ('host' in lease && lease.host === hostname())) return undefined;
-  const isSilent = isUnusable && nonSilentFailures.length === 0;
+  const isSilent = haveAllFailed && nonSilentFailures.length === 0;
   const isLoopback = endpoints.every(({ endpoint }) => dialsOwnHost(endpoint));
+  // Case 2: the endpoints are loopback addresses of the daemon's host.
   if ('host' in lease && isLoopback && (isSilent || isOtherCluster)) {
     return { error: onlyOnHost(lease.host), isExpected: true };
   }
+  // Silence is evidence of a fault if no daemon is in contact with etcd either, or if the daemon has reported an outage.
   if (!isSilent || isUnattended(lease) || hasReportedOutage) return undefined;
+  // Case 3: the store cannot be read, so the addresses are unknown. Case 4: the daemon reaches etcd, but this machine does not.
   if (!('host' in lease)) return { error: unknownAddresses(), isExpected: true };
   // The lease lags behind an outage. A machine that could use etcd must not pass over a refused connection, because that is how a stopped
   // etcd responds, while most firewalls drop the packets.

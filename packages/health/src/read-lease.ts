@@ -30,11 +30,12 @@ export async function readLease(
   { clockAheadMs: assumedAheadMs, signal }: LeaseOptions,
 ): Promise<LeaseReading> {
   const { cluster } = inventory;
-  const read = async (clockAheadMs: number, ofWriters: ListedWriter[], ofStandbys?: ListedWriter[]) => {
+  // Without `listedStandbys`, the standbys are listed again.
+  const read = async (clockAheadMs: number, listedWriters: ListedWriter[], listedStandbys?: ListedWriter[]) => {
     const nowMs = Date.now() - clockAheadMs;
     const [writers, standbys] = await Promise.all([
-      readWriters(store, cluster, ofWriters, { signal }),
-      readStandbys(store, cluster, { ...(ofStandbys && { listed: ofStandbys }), signal }),
+      readWriters(store, cluster, listedWriters, { signal }),
+      readStandbys(store, cluster, { ...(listedStandbys && { listed: listedStandbys }), signal }),
     ]);
     return { writers, standbys, clockAheadMs, lease: judgeLease({ inventory, writers, standbys }, nowMs) };
   };

@@ -65,10 +65,7 @@ export interface BackupFacts {
    * them, and `refusedMs` is when a test restore last failed to decrypt them.
    */
   sealed?: { sinceMs: number; decryptedMs: number; refusedMs: number } | undefined;
-  /**
-   * The newest failed test restore, unless the same full snapshot passed a later test. `damage` is set if the only cause is damaged
-   * objects.
-   */
+  /** The newest failed test restore, unless the same snapshot passed a later test. `damage` is set if damage is the only cause. */
   failedProof?: { at?: string | undefined; problem?: string | undefined; damage?: FoundDamage | undefined } | undefined;
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
@@ -87,10 +84,7 @@ export interface BackupFacts {
   record?: FoundRecord | undefined;
   /** The fingerprints of the recipients that backups are configured to be encrypted to. It is absent if they are unknown. */
   recipients?: readonly string[] | undefined;
-  /**
-   * The name of the host that writes these backups. It is set only if that host's configured encryption recipients differ from those in
-   * `cluster.json`.
-   */
+  /** The name of the host that writes these backups, if its configured encryption recipients differ from those in `cluster.json`. */
   differingHost?: string | undefined;
 }
 
@@ -116,6 +110,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const { inventory, proofs, decryption, naming, writer, nowMs, signal } = options;
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newest = timeline && newestSeen([timeline], nowMs);
+  // `dated` is the timeline without the files that are dated in the future.
   const { dated, future = [] } = timeline === undefined ? {} : splitByDate(timeline, nowMs);
   const ranges = restorableRanges(inventory).filter((range) => range.timeline === timeline?.timeline);
   const end = ranges.at(-1);
@@ -133,9 +128,10 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     record: clusterRecord === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : clusterRecord,
     recipients: writer?.recipients ?? (await readRecordedRecipients(clusterRecord)),
     differingHost: recordDiffers(clusterRecord, writer?.recipients) ? hostname() : undefined,
+    // If some files are dated in the future, the time of the range may come from them, so it is computed from the other files.
     end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
     gaps: gaps(inventory, nowMs)
-      .filter((gap) => gap.timeline === timeline?.timeline || isRecorded(gap, inventory))
+      .filter((gap) => gap.timeline === timeline?.timeline || isPromisedOrPinned(gap, inventory))
       .map(({ timeline: gapTimeline, after, before }) => {
         if (gapTimeline !== timeline?.timeline) return { timeline: gapTimeline, after, before };
         const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
@@ -145,7 +141,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     damaged: [...inventory.damaged, ...(chain?.damaged ?? [])],
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
     hasUnreadableProof: hasUnreadableProof(proofs.listed),
-    failedProof: failedProof(inventory, proofs),
+    failedProof: findFailedProof(inventory, proofs),
     lost: lostStates(inventory),
     dispute: findDispute(inventory),
     deadStandbys: standbys.dead,
@@ -166,10 +162,11 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const { key, revision, bytes, manifest } = newest.full;
   facts.newestFull = { key, revision, bytes, timeMs: newest.timeMs, clusterId: manifest.clusterId };
   if (manifest.encryption !== undefined) {
+    // The backups began with the oldest timeline that has a full snapshot.
     const { record, fulls } = inventory.timelines.find((one) => one.fulls.length > 0)!;
     facts.sealed = {
       sinceMs: record === undefined ? fulls[0]!.createdAtMs : Date.parse(record.startedAt),
-      ...keyUses(proofs),
+      ...lastDecryptions(proofs),
     };
   }
   if (decryption === undefined) return facts;
@@ -181,7 +178,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
  * Returns whether a gap in an earlier timeline lies within the range that is recorded as restorable. Gaps outside that range are not
  * reported. Versions up to 0.6 reported no gaps in earlier timelines, so reporting every gap would cause new alerts after an upgrade.
  */
-function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
+function isPromisedOrPinned({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
   const isPinned = retention?.pins.some(
     ({ record }) => record.timeline === timeline && after < record.revision && record.revision < before,
   );
@@ -205,15 +202,17 @@ export function withStoredEnd(
 ): BackupFacts {
   const { chain, later } = facts;
   if (stored === undefined || chain === undefined || later !== undefined) return facts;
+  // The timelines are compared first, and the revisions only within the same timeline.
   const endsEarlier = (stored.timeline - chain.timeline || stored.revision - chain.revision) > 0;
   return endsEarlier
     ? { ...facts, later: `revision ${stored.revision} of timeline ${stored.timeline} is missing from the store` }
     : facts;
 }
 
-function keyUses({ chains, provenChains }: Proofs): { decryptedMs: number; refusedMs: number } {
+function lastDecryptions({ chains, provenChains }: Proofs): { decryptedMs: number; refusedMs: number } {
   // Only test restores of encrypted backups show whether the decryption key works.
   const records = [...chains, ...provenChains].map(({ record }) => record).filter(({ full }) => full.endsWith('.age'));
+  // `isUnreadable` is true if the test restore had no key, and absent otherwise.
   const newestMs = (isUnreadable: true | undefined): number =>
     Math.max(
       0,
@@ -222,8 +221,10 @@ function keyUses({ chains, provenChains }: Proofs): { decryptedMs: number; refus
   return { decryptedMs: newestMs(undefined), refusedMs: newestMs(true) };
 }
 
-function failedProof(inventory: Inventory, { chains }: Proofs): BackupFacts['failedProof'] {
+/** Finds the most serious failure: a failed test restore, then a backup that a verification contradicted, then a damaged object. */
+function findFailedProof(inventory: Inventory, { chains }: Proofs): BackupFacts['failedProof'] {
   const records = chains.map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
+  // A record with `damaged` does not come from a test restore, but from another operation that found a damaged object.
   const failed = records.find(({ damaged }) => damaged === undefined);
   if (failed !== undefined) {
     return { at: failed.provedAt, problem: [failed.full, failed.problem].filter(Boolean).join(': ') };
@@ -238,10 +239,7 @@ function failedProof(inventory: Inventory, { chains }: Proofs): BackupFacts['fai
   return { at, problem, damage: assessDamage(inventory, keys) };
 }
 
-/**
- * Returns the latest time at which the cluster is known to have been at a revision in this range, or 0 if there is none. Implausible
- * timestamps are ignored.
- */
+/** Returns the latest plausible time at which the cluster is known to have been at a revision in this range, or 0 if there is none. */
 function lastSeenMs(dated: TimelineInventory, { from, to }: { from: number; to: number }): number {
   const times = [
     ...dated.fulls.map((full) => ({ revision: full.revision, timeMs: seenMsAtOrBelow(full, dated) ?? 0 })),

@@ -35,16 +35,16 @@ export async function compareChain(
   const compared = await orError(async (): Promise<ChainComparison> => {
     using member = new EtcdMember(endpoint, etcdAccess(spec));
     const call = { timeoutMs: TIMEOUT_MS, signal: responseTimeout(3 * TIMEOUT_MS) };
-    // Read etcd's revision. This is a linearizable read, made after the store was listed. So if the backups are from this cluster, even a
-    // lagging member has reached every backed-up revision.
+    // The read is linearizable and follows the listing of the store, so the same cluster has reached every backed-up revision.
     const ahead = (await member.linearizableRead(call)).revision - chain.revision;
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
     const rows = await compareHistory(member, chain, call);
+    // Revision 1 has no events, so revision 2 has no predecessor to check.
     if (rows !== 'other' || chain.revision <= 2) return { rows, ahead };
     // A compaction at this revision may have removed some of the revision's changes from etcd, which would explain a difference. To detect
     // such a compaction, check whether the previous revision is still readable.
-    const before = await compareHistory(member, { ...chain, revision: chain.revision - 1 }, call);
-    return { rows: before === 'unknown' ? before : rows, ahead };
+    const previous = await compareHistory(member, { ...chain, revision: chain.revision - 1 }, call);
+    return { rows: previous === 'unknown' ? previous : rows, ahead };
   });
   return compared instanceof EtcdOpsError ? undefined : compared;
 }

@@ -12,12 +12,13 @@ export function assessDamage(inventory: Inventory, keys: readonly string[]): Fou
   const ordered = objects.toSorted(
     (one, other) => one.timeline - other.timeline || one.revision - other.revision || one.timeMs - other.timeMs,
   );
+  // The newest damaged object stands for all of them.
   const index = ordered.findLastIndex((object) => keys.includes(object.key));
   const key = ordered[index]?.key ?? keys[0];
   if (key === undefined) return undefined;
-  const [before, remaining] = [restorableRanges(inventory), restorableRanges(undamaged)];
-  const lost = before.flatMap((range) => missingParts(range, remaining));
-  const [end, remainingEnd, parsed] = [before.at(-1), remaining.at(-1), parseObjectKey(key)];
+  const [original, remaining] = [restorableRanges(inventory), restorableRanges(undamaged)];
+  const lost = original.flatMap((range) => missingParts(range, remaining));
+  const [end, remainingEnd, parsed] = [original.at(-1), remaining.at(-1), parseObjectKey(key)];
   const isCurrent = remainingEnd?.timeline === end?.timeline && remainingEnd?.to === end?.to;
   return {
     count: keys.length,
@@ -35,6 +36,7 @@ function missingParts(
   others: readonly RestorableRange[],
 ): { timeline: number; from: number; to: number }[] {
   const inside = others.filter((one) => one.timeline === timeline && one.from >= from && one.to <= to);
+  // A missing part begins at the start of the range or after a covered part, and ends before the next covered part or at `to`.
   const starts = [from, ...inside.map((one) => one.to + 1)];
   return starts
     .map((start, index) => ({ timeline, from: start, to: (inside[index]?.from ?? to + 1) - 1 }))

@@ -50,10 +50,9 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
     problems.push({ id: 'standby-down', facts: { host, isRecorded: true } });
   }
   for (const facts of backups.differingStandbys ?? []) problems.push({ id: 'standby-differs', facts });
-  const recipients = lockedOut(backups);
+  const recipients = lockedOutRecipients(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
-  // If the encryption problem above is reported, do not also report that the recipients in `cluster.json` differ. After a change of the
-  // encryption settings, the next full snapshot fixes both problems.
+  // The next full snapshot fixes both problems, so differing recipients in `cluster.json` are not reported in addition.
   else if (backups.differingHost !== undefined) {
     problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
   }
@@ -79,10 +78,11 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
 export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chain' | 'keys' | 'records'> {
   const { chain, later, record, recipients = [], opens } = backups;
   if (chain === undefined) return { chain: 'no', keys: 'unknown', records: 'unknown' };
+  // The keys can be judged if the backups are not encrypted, the recipients are known, or a decryption has succeeded.
   const areKeysKnown = chain.recipients.length === 0 || recipients.length > 0 || opens?.opens === true;
   return {
     chain: chain.isSound && later === undefined ? 'yes' : 'no',
-    keys: lockedOut(backups).length > 0 ? 'no' : areKeysKnown ? 'yes' : 'unknown',
+    keys: lockedOutRecipients(backups).length > 0 ? 'no' : areKeysKnown ? 'yes' : 'unknown',
     records: record === undefined || record === 'later-format' ? 'unknown' : typeof record === 'object' ? 'yes' : 'no',
   };
 }
@@ -91,10 +91,11 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
  * Returns the recipients whose owners could not restore the newest state, because the full snapshot or one of its deltas is not encrypted
  * to them. If the configured recipients are unknown, the function checks the recipients of the newest file instead.
  */
-function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
+function lockedOutRecipients({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
 }
 
+/** Returns the problems that `cluster.json` shows: a missing file, vanished objects, and settings that protect less than before. */
 export function judgeRecord({ record }: Pick<BackupFacts, 'record'>, nowMs: number): HealthProblem[] {
   if (typeof record !== 'object') {
     return record === undefined || record === 'later-format' ? [] : [{ id: 'record-missing', facts: {} }];
@@ -105,6 +106,7 @@ export function judgeRecord({ record }: Pick<BackupFacts, 'record'>, nowMs: numb
   const pending = standingRetentions(record, nowMs)
     .filter(({ isLonger }) => isLonger !== true)
     .toSorted((left, right) => left.until.localeCompare(right.until));
+  // A pending retention change is reported instead of a weakened retention, and only the one that takes effect first.
   const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || pending.length === 0);
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
@@ -161,6 +163,7 @@ function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext)
   }
   // An idle cluster produces no deltas, so the age limit does not apply while the backups have etcd's newest revision.
   if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
+    // Without `live`, the writer record may show until when etcd was still at the backed-up revision.
     const idleSeenMs = live === undefined && writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
     const overdue = olderThan(Math.max(end.timeMs, Math.min(idleSeenMs, nowMs)), maxDeltaAgeMs, nowMs);
     if (overdue !== undefined) problems.push({ id: 'not-stored', ...overdue, facts: { limitMs: maxDeltaAgeMs } });
@@ -168,6 +171,7 @@ function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext)
   return problems;
 }
 
+/** Returns only the most serious of these problems: a damaged object, a newest state that cannot be restored, or a gap. */
 function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[] {
   const [first] = damaged;
   if (first !== undefined) {
@@ -220,9 +224,11 @@ export function judgeProofs(
   const noKeyProblems: HealthProblem[] = isRefused
     ? [{ id: 'nothing-proven', since: new Date(proven?.timeMs ?? sealed.sinceMs).toISOString(), facts: {} }]
     : [];
+  // Without a limit from the user, the age counts only if a test restore has succeeded before, and the key is not the cause.
   if ((proven === undefined || isRefused) && limits?.maxProofAgeMs === undefined) return noKeyProblems;
   const limitMs = limits?.maxProofAgeMs ?? UNPROVEN_MS;
   const provenMs = proven?.timeMs ?? 0;
+  // A time slightly in the future counts as now. One further ahead stays as it is, and so is implausible and overdue.
   const overdue = olderThan(provenMs - nowMs < SKEW_MS_MAX ? Math.min(provenMs, nowMs) : provenMs, limitMs, nowMs);
   return overdue === undefined
     ? noKeyProblems

@@ -9,18 +9,12 @@ import {
 import { isInFuture } from '@etcd-ops/texts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 
-/**
- * Facts about the newest backups and test restores in a repository. A field is 0 if there is no such backup or test, and absent if its
- * value is unknown.
- */
+/** The newest backups and test restores of a repository. A field is 0 if there is no such backup or test, and absent if unknown. */
 export type LastStored = NonNullable<NonNullable<ClusterReport['repository']>['lastStored']>;
 
 const NONE = { timeMs: 0, revision: 0, bytes: 0 };
 
-/**
- * Summarizes the newest backups and test restores for the metrics. They are read from the repository, so that the metrics do not depend on
- * which tasks this host has run.
- */
+/** Summarizes the newest backups and test restores for the metrics, from the repository, so that this host's tasks do not matter. */
 export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: number): LastStored {
   const isCredible = (timeMs: number): boolean => timeMs > 0 && !isInFuture(timeMs, nowMs);
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);
@@ -38,16 +32,17 @@ export function findLastStored({ timelines }: Inventory, proofs: Proofs, nowMs: 
   const delta = deltas.length === 0 ? undefined : deltas.reduce(laterDelta);
   if (delta !== undefined && isCredible(delta.lastObservedMs)) {
     last.delta = { timeMs: delta.lastObservedMs, revision: delta.last, bytes: delta.bytes };
+    // Deltas that all have implausible times leave the field absent.
   } else if ((newest?.deltas.length ?? 0) === 0) last.delta = NONE;
 
   const startedAt = oldest?.record?.startedAt;
   last.beganMs = startedAt === undefined ? (oldest?.fulls[0]?.createdAtMs ?? 0) : Date.parse(startedAt);
 
-  // Find the most recent failed test restore. Records with `damaged` are skipped, because they do not come from test restores: other
-  // operations write them when they find a damaged backup.
+  // A record with `damaged` does not come from a test restore, but from another operation that found a damaged object.
   const failed = proofs.chains.find(({ record }) => record.verdict === 'failed' && record.damaged === undefined);
   for (const [field, proof] of [['provenMs', proofs.proven] as const, ['proofFailedMs', failed] as const]) {
     if (proof === undefined) {
+      // An unreadable record may be such a test restore, so the value is unknown then.
       if (!hasUnreadableProof(proofs.listed)) last[field] = 0;
     } else if (isCredible(Date.parse(proof.record.provedAt))) last[field] = Date.parse(proof.record.provedAt);
   }

@@ -15,12 +15,13 @@ export async function nameAlarms(
   { store, inventory, identities }: { store: ObjectStore; inventory: Inventory; identities: Identities | undefined },
 ): Promise<AlarmPin[]> {
   const signal = responseTimeout(NAMING_MS_MAX);
-  const subjectOf = async ({ id, pin }: AlarmPin): Promise<AlarmPin['subject']> => {
+  const describeDeletion = async ({ id, pin }: AlarmPin): Promise<AlarmPin['subject']> => {
     const pinned = inventory.retention?.pins.find(({ record }) => record.id === pin)?.record;
     const timeline = inventory.timelines.find((one) => one.timeline === pinned?.timeline);
     const revision = revisionOfId(id);
     if (timeline === undefined || revision === undefined) return undefined;
     const found = await findDeletionAt(store, inventory, revision, { timeline, identities, signal });
+    // `neighbours` are the deletions around that revision, and `accident` those that are undone together with it.
     const deletion = found?.neighbours.find((one) => one.id === id);
     if (found === undefined || deletion === undefined) return undefined;
     const moreDeletions = found.accident.length - 1;
@@ -32,7 +33,7 @@ export async function nameAlarms(
   };
   const named: AlarmPin[] = [];
   for (const alarm of alarms.toReversed()) {
-    const subject = await subjectOf(alarm).catch((error: unknown) => {
+    const subject = await describeDeletion(alarm).catch((error: unknown) => {
       if (!isEtcdOpsError(error) && !signal.aborted) throw error;
       return undefined;
     });

@@ -54,6 +54,7 @@ export async function readNewestChain(
     if (!isEtcdOpsError(error, 'PROOF_FAILED')) throw error;
     isSound = false;
   }
+  // The digest of the newest revision is in the last delta, or in the manifest if there is no delta.
   const digest = (deltas.length === 0 ? full.manifest : endReads.at(-1)!.end)?.lastRevisionDigest ?? null;
   const recipients = [full.manifest.encryption, ...ends].flatMap((one) =>
     one?.recipients.length ? [one.recipients] : [],

@@ -21,10 +21,7 @@ type Settings = z.infer<typeof settingsSchema>;
 
 export type FoundRecord = ClusterRecord | 'missing' | 'damaged' | 'later-format';
 
-/**
- * Reads a repository's `cluster.json`, or returns why it cannot be read.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Reads a repository's `cluster.json`, or returns why it cannot be read. Errors of the store are thrown. */
 export async function findClusterRecord(
   store: ObjectStore,
   cluster: string,
@@ -45,10 +42,7 @@ export function recordedSettings(record: FoundRecord | undefined): Settings {
   return (typeof record === 'object' && settingsSchema.safeParse(record.spec).data) || {};
 }
 
-/**
- * Returns the fingerprints of the recipients that backups are encrypted to. The list is empty if backups are not encrypted. Returns
- * undefined if this host cannot read them.
- */
+/** Returns the fingerprints of the recipients, an empty list without encryption, or undefined if this host cannot read them. */
 export async function readFingerprints({
   encryption,
 }: Pick<Settings, 'encryption'>): Promise<readonly string[] | undefined> {

@@ -4,13 +4,10 @@ import type { HealthFacts } from '../health-facts.ts';
 import { OUTAGE_IDS } from '../problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
-/**
- * A daemon records when etcd last responded to it. If that response is older than this limit, etcd was unreachable, because a daemon
- * queries etcd at shorter intervals.
- */
+/** If etcd's last recorded response is older than this, etcd was unreachable, because a daemon queries it at shorter intervals. */
 const ANSWER_AGE_MS_MAX = 30_000;
 /** A tolerance for comparing times. The recorded start of an outage may be slightly earlier than etcd's last response before the outage. */
-const OUTAGE_MS_MIN = 10_000;
+const TOLERANCE_MS = 10_000;
 
 /**
  * Reads the backup daemon's state from the repository, for a standby or a workstation that cannot query the daemon. `writers` are the
@@ -25,6 +22,7 @@ export async function readRemoteFacts(
   const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
   const outage = firing.find((alert) => OUTAGE_IDS.includes(alert.id) && !isEtcdBack(alert, writers));
+  // An alert that advises `--resume` is about an unfinished recovery.
   const alertedOutage = outage && { since: outage.beganAt, isOfRecovery: outage.command.includes('--resume') };
   if (writer === undefined) return { alertedOutage };
   const { headRevision: revision, seenAt: at } = writer.record;
@@ -42,7 +40,7 @@ export async function readRemoteFacts(
  */
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
-  const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + OUTAGE_MS_MIN;
+  const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + TOLERANCE_MS;
   // An alert that advises `--resume` is about an unfinished recovery, and is never dismissed here.
   return !command.includes('--resume') && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
 }
@@ -54,6 +52,7 @@ function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterE
 async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<LoggedAlert[]> {
   try {
     let newest: string | undefined;
+    // The objects are numbered, so the last one is the newest.
     for await (const { key } of store.list(noticesPrefix(cluster))) newest = key;
     if (newest === undefined) return [];
     const { notices } = noticesSchema.parse(
@@ -61,6 +60,7 @@ async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<Lo
     );
     return notices.filter(({ endedAt }) => endedAt === undefined);
   } catch {
+    // A log that cannot be read counts as empty.
     return [];
   }
 }

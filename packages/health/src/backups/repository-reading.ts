@@ -65,8 +65,7 @@ export async function readRepositoryProblems(
     if (backups.hasUnreadableProof === true) reading.hasUnreadableProof = true;
     if (backups.lastStored !== undefined) reading.lastStored = backups.lastStored;
     const { proven } = proofs;
-    // Count a test restore only if it tested the cluster's newest timeline. After a restore, the same revision number means different data
-    // in the old and the new timeline.
+    // Count only a test restore of the newest timeline, because the same revision means different data in an older one.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {
       reading.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
     }
@@ -77,11 +76,14 @@ export async function readRepositoryProblems(
   } catch (thrown) {
     const error = firstFailure(thrown);
     // Detect a timeout. A store call that times out throws its own error, but the timeout may also expire between two calls.
-    const isLate = isTimedOut(signal) && (!isEtcdOpsError(error) || error.code === 'CANCELLED');
-    const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;
+    const hasTimedOut = isTimedOut(signal) && (!isEtcdOpsError(error) || error.code === 'CANCELLED');
+    const cause = hasTimedOut
+      ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' })
+      : error;
     if (!isEtcdOpsError(cause) || cause.code === 'CANCELLED') throw error;
     problems = [{ id: 'store-unreadable', facts: { failure: failureOf(cause) } }];
   }
+  // Shorten every string in the problems, however deeply it is nested, to the limit of a report.
   const truncated = JSON.stringify(problems, (_, value: unknown) =>
     typeof value === 'string' ? value.slice(0, MESSAGE_LENGTH_MAX) : value,
   );

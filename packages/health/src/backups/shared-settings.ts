@@ -19,6 +19,7 @@ export function sharedSettings({
     retention: retentionPolicyOf(retention),
     destinations: destinations.map((one) => [one.name, retentionPolicyOf(one.retention)]),
     schedule: snapshots.schedule,
+    // The contents of a recipients file are unknown here, so the encryption is not compared then.
     ...(encryption?.recipientsFile === undefined && { encryption: encryption?.recipients?.toSorted() ?? [] }),
   };
   return Object.fromEntries(
@@ -38,6 +39,7 @@ export function findDifferingStandbys(
   const spec = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
   const inForce = active?.settings ?? (spec === undefined ? {} : sharedSettings(spec));
   return waiting.flatMap(({ host, settings: own = {} }) => {
+    // A group that only one side has is skipped, because it may come from another version.
     const settings = Object.keys(inForce).filter((name) => name in own && own[name] !== inForce[name]);
     return settings.length === 0 ? [] : { host, settings };
   });

@@ -95,6 +95,7 @@ function quorumAdvice(cluster: Assessed): Advice {
   const { en, zh } = quorum.reason;
   const voters = members.filter(({ isLearner }) => !isLearner);
   const silent = voters.filter(({ status }) => status === undefined);
+  // If every voter responds but there is no quorum, the network between them is the suspect.
   const names = nameMembers(silent.length === 0 ? voters : silent);
   if (quorum.value === 'unknown') {
     const message = { en: `It is unknown whether etcd has a quorum: ${en}.`, zh: `无法确定法定人数：${zh}。` };
@@ -160,7 +161,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       }),
     });
   }
-  // If a member has not been found, an unreachable endpoint may be that member's address. The endpoint is then not reported as unused.
+  // Report an endpoint as unused only if all members were found. Otherwise it may be the address of a missing member.
   const isComplete = listed.value === 'yes' && members.every(({ status }) => status !== undefined);
   const unused = endpoints.filter(
     ({ status, failure }) => status === undefined && failure?.code === 'ETCD_UNREACHABLE',
@@ -183,11 +184,9 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
 
 type Diagnosis = Pick<Advice, 'message' | 'alternative'> & { command: NonNullable<WayOut['command']> };
 
-/**
- * Returns whether a learner should be promoted. It should be if it replaces a member, or if its vote lets the cluster tolerate one more
- * failure.
- */
+/** Returns whether a learner should be promoted: it replaces a member, or its vote lets the cluster tolerate one more failure. */
 export function isVoteWanted(voters: number, isReplacement: boolean): boolean {
+  // Only an even number of voters gains from one more: three tolerate one failure, and so do four.
   return isReplacement || voters % 2 === 0;
 }
 
@@ -200,10 +199,7 @@ export interface JoinFacts {
   isForeign?: boolean;
 }
 
-/**
- * Returns the advice about a learner. By default, etcd accepts just one learner (`--max-learners`), so a dead learner prevents any other
- * member from joining.
- */
+/** Advises on a learner. etcd accepts just one by default (`--max-learners`), so a dead learner keeps other members from joining. */
 export function diagnoseJoin({ member, peerUrl, isRunning, isWanted, isForeign }: JoinFacts): Diagnosis {
   if (isRunning) {
     return {
@@ -268,6 +264,7 @@ export function diagnoseAddress({ member, peerUrl, actualPeerUrls }: AddressFact
   };
 }
 
+/** Returns the advice for each kind of unhealthy member. An entry is undefined if no member has that problem. */
 function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
   const adviseOn = (
     problem: Problem,
@@ -275,12 +272,13 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
     describe: (names: ReturnType<typeof nameMembers>) => Omit<Advice, 'problem' | 'members'>,
   ): Advice | undefined =>
     some.length === 0 ? undefined : { problem, members: nameMembers(some).words, ...describe(nameMembers(some)) };
+  // An etcd of another cluster is left to `outsiderAdvice`.
   const inState = (state: AssessedMember['state']): AssessedMember[] =>
     members.filter((one) => one.state === state && one.otherClusterId === undefined);
   const isJoining = ({ isLearner, state, sound }: AssessedMember): boolean =>
     isLearner && (state === 'healthy' || state === 'unreachable') && sound.value !== 'no';
   const lost = inState('lost').filter(({ isLearner }) => !isLearner);
-  const learners = (problem: Problem, some: readonly AssessedMember[]): (Advice | undefined)[] =>
+  const adviseOnLearners = (problem: Problem, some: readonly AssessedMember[]): (Advice | undefined)[] =>
     some
       .filter(({ isLearner }) => isLearner)
       .map((one) => adviseOn(problem, [one], () => diagnoseLearner(one, { votes })));
@@ -295,9 +293,9 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
         actualPeerUrls && adviseOn('member-address', [one], () => diagnoseAddress({ member, peerUrl, actualPeerUrls }))
       );
     }),
-    ...learners('learner', members.filter(isJoining)),
-    ...learners('member-unstarted', inState('unstarted')),
-    ...learners('member-lost', inState('lost')),
+    ...adviseOnLearners('learner', members.filter(isJoining)),
+    ...adviseOnLearners('member-unstarted', inState('unstarted')),
+    ...adviseOnLearners('member-lost', inState('lost')),
     ...inState('unstarted')
       .filter(({ isLearner }) => !isLearner)
       .map((member) =>
@@ -340,6 +338,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
       'member-unreachable',
       inState('unreachable').filter(({ isLearner, failure }) => !isLearner && !isAccessFailure(failure)),
       ({ en, zh, words }) => ({
+        // The message names a hang only if every member in this advice hangs.
         message: members.every(({ word, isHanging }) => isHanging === true || !words.includes(word))
           ? {
               en: `etcd on ${en} accepts connections, but does not respond.`,
@@ -360,13 +359,14 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
   ];
 }
 
+/** Returns the advice for one of three cases: some members differ from a majority, there is no majority, or only an alarm remains. */
 function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   const diverged = members.filter(({ sound }) => sound.value === 'no');
   const { en, zh } = equal.reason;
   if (diverged.length > 0) {
     const { words } = nameMembers(diverged);
     const ahead = nameMembers(diverged.filter((one) => majority.some((other) => isAhead(one, other))));
-    const keep =
+    const keepNote =
       ahead.words.length === 0
         ? { en: '', zh: '' }
         : {
@@ -374,8 +374,8 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
             zh: `请保留 ${ahead.zh} 的数据目录：其中可能有多数成员已丢失的写入。`,
           };
     const message = {
-      en: `The members hold different data. ${en}.${keep.en}`,
-      zh: `各成员的数据不一致。${zh}。${keep.zh}`,
+      en: `The members hold different data. ${en}.${keepNote.en}`,
+      zh: `各成员的数据不一致。${zh}。${keepNote.zh}`,
     };
     // The repair takes a backup, so it needs a connection to a member of the majority. If the damaged member is the leader, the repair also
     // needs a connection to the damaged member, to transfer the leadership.
@@ -402,6 +402,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   const alarm = alarms.find(({ kind }) => kind === 'CORRUPT');
   const voters = members.filter(({ isLearner }) => !isLearner);
   const answering = voters.filter(({ status }) => status !== undefined);
+  // The command needs a member: preferably the one in the alarm, and otherwise any voter, first one that responds.
   const word = (answering.find((one) => one.word === alarm?.member) ?? answering[0] ?? voters[0])?.word;
   if (alarm === undefined || word === undefined) return [];
   const words = ['recover', 'member', word];

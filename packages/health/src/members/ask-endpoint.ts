@@ -25,13 +25,13 @@ async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointF
   const { endpoint } = client;
   const status = await orError(async () => await client.status(call));
   if (isEtcdOpsError(status)) {
-    // If the status request is denied, try a read. Some etcd versions require the root role for the status, but a read needs fewer
-    // permissions.
+    // Some etcd versions require the root role for the status. A read needs fewer permissions, so try that if the status is denied.
     const read = status.code === 'ETCD_AUTH' ? await orError(async () => await client.linearizableRead(call)) : status;
     return { endpoint, failure: status, ...(isEtcdOpsError(read) ? {} : { readRevision: read.revision }) };
   }
   // Measure the latency with this second request, because the time of the first request includes opening the connection.
   const startedMs = performance.now();
+  // A learner serves no linearizable read, so it is asked for its status again.
   const read = await orError(
     async () => await (status.isLearner ? client.status(call) : client.linearizableRead(call)),
   );
@@ -45,6 +45,7 @@ async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointF
   const current = status.errors.length === 0 ? status : await orError(async () => await client.status(call));
   return {
     endpoint,
+    // Keep the first status if the second one failed, or came from another member behind the same address.
     status: isEtcdOpsError(current) || current.memberId !== status.memberId ? status : current,
     latencyMs,
     ...(status.isLearner ? {} : { readRevision: read.revision }),

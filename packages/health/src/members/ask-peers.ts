@@ -35,6 +35,7 @@ async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAd
   const route = routeOf(url);
   if (route !== undefined) return await route.probe();
   const { hostname, port, protocol } = new URL(withoutIpv4Brackets(url.includes('://') ? url : `http://${url}`));
+  // A URL with another scheme, such as `unix://`, has no TCP port.
   if (!protocol.startsWith('http')) return 'refuses';
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
   return await new Promise((resolve) => {
@@ -55,6 +56,7 @@ async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAd
     });
     // The error "host unreachable" counts as `silent`, because a firewall in front of a running etcd can cause it.
     socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+      // `settleTimer` is set once the connection is open, so a later error means that the other end has closed it.
       end(code === 'ECONNREFUSED' || settleTimer !== undefined ? 'refuses' : 'silent'),
     );
   });
@@ -63,6 +65,7 @@ async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAd
 /** Returns whether a request to a peer URL times out. A rejected certificate does not count, because it shows that etcd is responding. */
 export async function probeHang(peerUrl: string, tls: EtcdTlsAccess | undefined, timeoutMs: number): Promise<boolean> {
   const signal = responseTimeout(timeoutMs);
+  // The request's own timeout is longer, so that only `signal` decides.
   const request = { endpoint: peerUrl, tls, path: '/version', timeoutMs: 2 * timeoutMs, signal };
   return await getFromEtcd(request, bodyOf).then(
     () => false,

@@ -13,19 +13,13 @@ interface Comparison {
   isDifferent: boolean;
   /** The members whose HashKV is shared by a majority. That majority must be one of all voters, including those that did not respond. */
   sound: MemberFacts[];
-  /**
-   * The members that agree with a majority of all voters. They are compared by hash, or by revision if there are no hashes. It is empty if
-   * there is no such majority.
-   */
+  /** The members that agree with a majority of all voters, by hash or else by revision. It is empty if there is no such majority. */
   majority: MemberFacts[];
   /** The members whose data differs from the majority's. */
   diverged: MemberFacts[];
 }
 
-/**
- * The fraction of the quota at which a database counts as almost full. If the database is smaller, a NOSPACE alarm can be disarmed without
- * being raised again soon.
- */
+/** The fraction of the quota at which a database is almost full. Below it, a disarmed NOSPACE alarm is not raised again soon. */
 export const QUOTA_SHARE_HIGH = 0.8;
 /** How many raft entries a healthy follower may lag behind under write load. etcd refuses proposals above this lag. */
 export const LAG_ENTRIES_MAX = 5_000;
@@ -40,6 +34,7 @@ type UndatedFact = Omit<Fact, 'atMs'>;
 export function assessCluster(facts: ClusterFacts): Assessment {
   const withTime = (judged: UndatedFact): Fact => ({ ...judged, atMs: facts.atMs });
   const isNameUnused = (name: string): boolean => !facts.members.some((member) => member.name === name);
+  // A member that has not started has no name. It is shown under the name of the member that it replaces, if that name is free.
   const wordOf = memberWords(
     facts.members.map(({ id, name, replaces }) => ({
       id,
@@ -117,21 +112,23 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
   if (served !== undefined) {
     return yes({ en: `${served.endpoint} served a consistent read`, zh: `${served.endpoint} 完成了一致性读` });
   }
-  const refused = [...endpoints, ...members].map(({ failure }) => failure).find(isAccessFailure);
+  const accessFailure = [...endpoints, ...members].map(({ failure }) => failure).find(isAccessFailure);
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const undecided = voters.filter((member) =>
+  // A voter may be part of a quorum if it has a leader, or is silent without being known to be stopped.
+  const mayBeInQuorum = voters.filter((member) =>
     member.status === undefined ? !isStopped(member) : member.status.leaderId !== 0n,
   );
-  if (voters.length > 0 && undecided.length * 2 <= voters.length) {
-    const outOfQuorum = voters.length - undecided.length;
+  if (voters.length > 0 && mayBeInQuorum.length * 2 <= voters.length) {
+    const outOfQuorum = voters.length - mayBeInQuorum.length;
     return no({
       en: `${outOfQuorum} of ${voters.length} voting members are stopped or have no leader`,
       zh: `${voters.length} 个投票成员中有 ${outOfQuorum} 个已停止或没有 leader`,
     });
   }
-  if (refused !== undefined) return unknown({ en: refused.message, zh: `访问被拒绝（${refused.message}）` });
+  if (accessFailure !== undefined)
+    return unknown({ en: accessFailure.message, zh: `访问被拒绝（${accessFailure.message}）` });
   const wordOf = memberWords(members);
-  const words = undecided.map(({ id }) => wordOf(id));
+  const words = mayBeInQuorum.map(({ id }) => wordOf(id));
   return words.length === 0
     ? unknown({ en: 'no endpoint served a consistent read', zh: '没有 endpoint 完成一致性读' })
     : unknown({
@@ -145,17 +142,20 @@ function isStopped({ status, peer, failure }: MemberFacts): boolean {
   return status === undefined && peer === 'refuses' && (failure === undefined || failure.code === 'ETCD_UNREACHABLE');
 }
 
+/** Returns one of `MEMBER_STATES` for a member. */
 function stateOf(member: MemberFacts, hasQuorum: boolean, lag = 0): MemberState {
   const { name, status, failure, isConnected, isLearner } = member;
   if (status === undefined) {
     if (name === '') return 'unstarted';
     if (member.otherClusterId !== undefined) return 'lost';
+    // A silent member is lost if its peers are not connected to it. If that is unknown, it is lost only if its host refuses connections.
     return (isConnected ?? !isStopped(member)) ? 'unreachable' : 'lost';
   }
   if (isAccessFailure(failure)) return 'unreachable';
   if (!hasQuorum) return 'waiting';
   if (member.readRevision !== undefined) return 'healthy';
   if (status.leaderId === 0n) return 'cut-off';
+  // A learner serves no linearizable reads, so it is judged by its lag.
   return isLearner && failure === undefined && lag <= LAG_ENTRIES_MAX ? 'healthy' : 'behind';
 }
 
@@ -168,6 +168,7 @@ function judgeLeader({ endpoints, members }: ClusterFacts, quorum: UndatedFact):
   return word === undefined ? quorum : yes({ en: `${word} is the leader`, zh: `${word} 是 leader` });
 }
 
+/** Decides whether one member has the same data as the majority. */
 function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): UndatedFact {
   if (facts.sides !== undefined) return unknown({ en: 'the cluster has a split brain', zh: '集群发生脑裂' });
   if (diverged.includes(member)) {
@@ -226,14 +227,16 @@ function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Compari
         });
   }
   const unhashed = undecided.filter(({ hash }) => hash === undefined);
-  const isAlike =
+  // Give one reason if it applies to all voters. Otherwise name the members, preferably those without a hash.
+  const haveOneReason =
     new Set(undecided.map(({ sound }) => sound.reason.en)).size === 1 && undecided.length === voters.length;
-  if (isAlike || !facts.isHashed) return { value: 'unknown', reason: undecided[0]!.sound.reason };
+  if (haveOneReason || !facts.isHashed) return { value: 'unknown', reason: undecided[0]!.sound.reason };
   return unknown(explain(unhashed.length > 0 ? unhashed : undecided));
 }
 
 function judgeQuota(members: readonly AssessedMember[], { alarms }: ClusterFacts): UndatedFact {
   if (alarms.some(({ kind }) => kind === 'NOSPACE')) return no({ en: 'NOSPACE is raised', zh: '存在 NOSPACE 告警' });
+  // A member without a known share is sorted last.
   const [fullest] = members.toSorted((left, right) => (right.quotaShare ?? -1) - (left.quotaShare ?? -1));
   if (fullest === undefined) return NOT_LISTED;
   const percent = Math.floor((fullest.quotaShare ?? 0) * 100);
@@ -261,14 +264,15 @@ function judgeWrites({ alarms, failure }: ClusterFacts, quorum: UndatedFact): Un
 
 /** Compares the data of the members by their revisions and hashes, without side effects. */
 function compareMembers(members: readonly MemberFacts[]): Comparison {
-  const voters = (group: readonly MemberFacts[]): number => group.filter(({ isLearner }) => !isLearner).length;
-  const isMajority = (group: readonly MemberFacts[]): boolean => voters(group) * 2 > voters(members);
+  const countVoters = (group: readonly MemberFacts[]): number => group.filter(({ isLearner }) => !isLearner).length;
+  const isMajority = (group: readonly MemberFacts[]): boolean => countVoters(group) * 2 > countVoters(members);
   const isDifferent = members.some((one) => members.some((other) => differ(one, other)));
   // Compare the revisions before the hashes. A member that has lost its newest revisions still has correct hashes for the older revisions.
   const outvoted = members.filter((one) => isMajority(members.filter((other) => revisionsDiffer(one, other))));
   const others = members.filter((member) => !outvoted.includes(member));
   const isInAgreement = (group: readonly MemberFacts[]): boolean =>
     isMajority(group) && !group.some((one) => group.some((other) => differ(one, other)));
+  // The majority is the group with the same hash. Without one, it is the members whose revisions were compared, if they agree.
   const hashed = others.filter(({ hash }) => hash !== undefined);
   const sound = [...Map.groupBy(hashed, ({ hash }) => `${hashRange(hash!)} ${hash!.hash}`).values()].find(
     isInAgreement,
@@ -279,6 +283,7 @@ function compareMembers(members: readonly MemberFacts[]): Comparison {
   return { isDifferent, sound: sound ?? [], majority, diverged };
 }
 
+/** Returns whether two members are known to hold different data. Hashes count only if they cover the same range. */
 function differ(one: MemberFacts, other: MemberFacts): boolean {
   if (revisionsDiffer(one, other)) return true;
   const [left, right] = [one.hash, other.hash];

@@ -50,6 +50,7 @@ export async function chooseBackupMembers(
  * chooses the one with the lowest revision. A wrong guess is detected later, when the snapshot's edge proof fails.
  */
 function capturedSide(sides: readonly Side[], captured = Infinity): BackupMembers {
+  // Without a captured revision, no side qualifies.
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);
   if (side === undefined) throw splitRefusal(sides);
   const endpoints = side.members.flatMap(({ endpoint, isLearner }) => (isLearner ? [] : (endpoint ?? [])));

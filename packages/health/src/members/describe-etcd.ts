@@ -14,6 +14,7 @@ export function describeEtcd(cluster: Assessment): EtcdFacts {
   const { facts, members, alarms, quorum, equal, room } = cluster;
   const { removed = [] } = facts;
   const isGiven = (endpoint: string | undefined): boolean => facts.endpoints.some((one) => one.endpoint === endpoint);
+  // An unreachable member stays if it hangs, is a learner, has different data, or is at a configured endpoint.
   const reported = members.filter(
     ({ endpoint, state, isHanging, isLearner, sound }) =>
       state !== 'unreachable' || isHanging === true || isLearner || sound.value === 'no' || isGiven(endpoint),

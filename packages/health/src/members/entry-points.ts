@@ -43,6 +43,7 @@ export async function findEntryPoints(
   if (recorded === undefined || given.some(({ facts }) => isAccessFailure(facts.failure))) return { links: given };
   const isOurs = ({ facts }: Link): boolean => facts.status?.clusterId === recorded.clusterId;
   const hasServed = ({ facts }: Link): boolean => facts.readRevision !== undefined;
+  // A configured endpoint leads to the recorded cluster. Reject only the endpoints at which a former member runs an outdated cluster.
   const current = given.filter(isOurs).find(hasServed);
   if (current !== undefined) {
     const isOutdated = (link: Link): boolean =>
@@ -52,9 +53,10 @@ export async function findEntryPoints(
       recorded,
     };
   }
+  // Otherwise use the record, but only if something ties the endpoints to the recorded cluster.
   const foreignLinks = given.filter((link) => link.facts.status !== undefined && !isOurs(link));
-  const impostors = await Promise.all(foreignLinks.map(async (link) => await identify(link, call)));
-  const local = [
+  const impostors = await Promise.all(foreignLinks.map(async (link) => await identifyImpostor(link, call)));
+  const localUrls = [
     ...recorded.localEndpoints,
     ...recorded.members.flatMap((one) => ownClientUrls(one, recorded.members)),
   ];
@@ -62,12 +64,15 @@ export async function findEntryPoints(
   // record the endpoint of a standby daemon.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
   const isLocalMemberPort = (url: string): boolean =>
-    dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
+    dialsOwnHost(url) && localUrls.some((one) => portOf(one) === portOf(url));
+  // The ties are a local member's port, the recorded cluster ID, a member's peer URL, or an endpoint that is in the record.
   const isRecordApplicable =
     (foreignLinks.length === 0 && access.endpoints.some(isLocalMemberPort)) ||
     given.some(isOurs) ||
     impostors.some((one) => recorded.members.some((member) => sharesPeerUrl(member, one))) ||
-    access.endpoints.some((url) => isAmong(url, foreignLinks.length > 0 ? local : [...local, ...recorded.endpoints]));
+    access.endpoints.some((url) =>
+      isAmong(url, foreignLinks.length > 0 ? localUrls : [...localUrls, ...recorded.endpoints]),
+    );
   if (!isRecordApplicable) return { links: given };
   const fallbackLinks = (await Promise.all(recordedUrls(recorded.members, access).map(ask))).filter(isOurs);
   if (fallbackLinks.length === 0 && given.every(({ facts }) => facts.status === undefined)) {
@@ -76,12 +81,12 @@ export async function findEntryPoints(
   // The cluster may have been restored while one old member was down. If that member comes back alone, prefer the restored cluster.
   const isRecordedClusterAlive =
     fallbackLinks.some(hasServed) || fallbackLinks.length * 2 > recordedVoters(recorded).length;
+  // Another cluster at the endpoints is given up only for a recorded one that is alive. Silent endpoints are given up for any answer.
   if (foreignLinks.length > 0 ? !isRecordedClusterAlive : fallbackLinks.length === 0) return { links: given, recorded };
   const kept = given
-    // Drop a loopback address that does not respond, unless it is one of this host's endpoints. Such an address was recorded by a daemon on
-    // another host.
+    // Drop a silent loopback address that is not one of this host's. A daemon on another host has recorded it.
     .filter(
-      ({ facts }) => facts.status !== undefined || !dialsOwnHost(facts.endpoint) || isAmong(facts.endpoint, local),
+      ({ facts }) => facts.status !== undefined || !dialsOwnHost(facts.endpoint) || isAmong(facts.endpoint, localUrls),
     )
     .map((link) => rejectOtherCluster(link, recorded.clusterId));
   return { links: [...kept, ...fallbackLinks], recorded, impostors };
@@ -107,6 +112,7 @@ export async function findReturned(
   call: CallOptions,
 ): Promise<Link[]> {
   const { members = [], former = [] } = access.recorded ?? {};
+  // The former members can outvote the current ones only if there are more of them.
   if (former.length <= recordedVoters({ members }).length) return [];
   const ifReturned = async (member: MemberInfo): Promise<Link[]> => {
     const [url] = recordedUrls([member], access);
@@ -159,16 +165,14 @@ export async function findLeftOut(
     const isOld = found === undefined || (found.clusterId !== clusterId && found.names.includes(member.name));
     return isOld ? [{ ...member, endpoint: member.clientUrls[0] ?? url }] : [];
   };
+  // Probe the former members that are not listed, or whose placeholder has a listening peer port that nothing else explains.
   const isUnexplained = ({ replaces, peer, isConnected, otherClusterId }: MemberFacts): boolean =>
     replaces !== undefined && peer === 'listens' && isConnected === false && otherClusterId === undefined;
   const unlisted = former.filter((one) => members.filter((member) => sharesPeerUrl(member, one)).every(isUnexplained));
   return (await Promise.all(unlisted.map(ifRunning))).flat();
 }
 
-/**
- * Returns the voting members that the backups record, but that are missing from the given member list. They are returned only if they are a
- * majority of the recorded voters.
- */
+/** Returns the recorded voters that are missing from the given member list, but only if they are a majority of the recorded voters. */
 export function unlistedMajority(recorded: RecordedCluster, list: readonly MemberInfo[]): MemberInfo[] {
   const voters = recordedVoters(recorded);
   // Match members by either id or peer URL, because a restore changes the ids, and a move changes the peer URLs.
@@ -189,6 +193,7 @@ export async function findMajorityElsewhere(
   const ifRunning = async (member: MemberInfo): Promise<MemberInfo[]> => {
     const [url] = await findListeningAddresses(urlsFromHere(member.peerUrls, endpoints));
     if (url === undefined || (await probeHang(url, tls, list.length === 0 ? HANG_MS : HANG_BESIDE_OTHER_MS))) return [];
+    // A peer URL that returns no cluster ID may have rejected this client's certificate, and counts as the recorded cluster.
     const { clusterId = recorded.clusterId } = (await readPeerCluster(url, tls)) ?? {};
     return clusterId === recorded.clusterId ? [member] : [];
   };
@@ -215,7 +220,8 @@ export function partitionedError(endpoints: readonly string[], majority: readonl
   });
 }
 
-async function identify(
+/** Reads the cluster ID and the peer URLs of an etcd that belongs to another cluster. */
+async function identifyImpostor(
   { client, facts }: Link,
   call: CallOptions,
 ): Promise<NonNullable<EntryPoints['impostors']>[number]> {

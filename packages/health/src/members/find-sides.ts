@@ -29,6 +29,7 @@ export function mostCurrentFirst<One extends Pick<Link, 'facts'>>(links: readonl
   ];
   return links.toSorted((left, right) => {
     const [first, second] = [rank(left), rank(right)];
+    // The first element of the rank that differs decides.
     const difference = second.map((value, index) => value - first[index]!).find((value) => value !== 0);
     return difference ?? left.facts.endpoint.localeCompare(right.facts.endpoint);
   });
@@ -49,8 +50,8 @@ export async function findSides(
   if (leaders.size <= 1 && answering.every((link) => isListed(link, list))) return { sides: [], removed: [] };
   const listing = await Promise.all(
     answering.map(async (link) => {
-      const own = await orError(async () => await listMembers(link.client, call));
-      return isEtcdOpsError(own) ? [] : [{ ...link, list: own }];
+      const ownList = await orError(async () => await listMembers(link.client, call));
+      return isEtcdOpsError(ownList) ? [] : [{ ...link, list: ownList }];
     }),
   );
   // Confirm with a second read. A member that was just removed may have served the first read, but does not serve a second one.
@@ -75,12 +76,14 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
     if (group === undefined) groups.push([link]);
     else group.push(link);
   }
+  // Each group is represented by its most up-to-date member. The first group is the main one.
   const representatives = groups.map(([first]) => first!);
   const [main] = representatives;
   if (main === undefined) return { sides: [], removed: [] };
   // A member may have been queried at several addresses, of which only one is in the member list.
   const runsAtAddressOf = (one: ListingLink, other: ListingLink): boolean =>
     groups.some((group) => group[0] === one && group.some((link) => hasAddressesIn(link, other.list)));
+  // With the same cluster ID, two groups are rivals if both have a quorum. With different IDs, one must use an address of the other.
   const isRival = (one: ListingLink, other: ListingLink): boolean =>
     hasSameClusterId(one, other)
       ? one !== other && hasServedRead(one) && hasServedRead(other)
@@ -93,6 +96,7 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
       removed: [],
     };
   }
+  // There is no split brain. A member that the main cluster no longer lists was removed, if that cluster has a quorum.
   const outside = links.filter(
     (link) => hasServedRead(main) && hasSameClusterId(link, main) && !isListed(link, main.list),
   );
@@ -132,6 +136,7 @@ function hasAddressesIn({ list, facts }: ListingLink, others: readonly MemberInf
   return others.some(
     ({ peerUrls, clientUrls }) =>
       own?.peerUrls.some((url) => isAmong(url, peerUrls)) === true &&
+      // A member that has never started has no client URLs to compare.
       (clientUrls.length === 0 || isAmong(facts.endpoint, clientUrls)),
   );
 }

@@ -12,10 +12,7 @@ export interface HashOptions {
   isMajorityEnough: boolean;
 }
 
-/**
- * The maximum number of attempts to hash all members. If etcd compacts between the responses of two members, their hashes cannot be
- * compared, so hashing is repeated at a newer revision.
- */
+/** A compaction between the responses of two members makes their hashes incomparable, so hashing is tried up to this many times. */
 const ROUNDS_MAX = 3;
 
 /** Adds to each member its HashKV at a common revision, or the error that prevented it. */
@@ -69,12 +66,10 @@ function hashingOrder(members: readonly MemberFacts[]): MemberFacts[] {
   return first === undefined ? [] : [...new Set([first, ...voters, ...members])];
 }
 
-/**
- * Moves the leader to the end of the hashing order, because all writes wait while it hashes. The order is left unchanged if the members'
- * revisions differ.
- */
+/** Moves the leader to the end of the hashing order, because all writes wait while it hashes, unless the revisions differ. */
 function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[] {
   if (ordered.some((one) => ordered.some((other) => revisionsDiffer(one, other)))) return ordered;
+  // Followers come first, then the leader, then members that served no read. Learners are left out.
   const rank = ({ status, readRevision }: MemberFacts): number =>
     readRevision === undefined ? 2 : Number(status!.isLeader);
   return ordered.filter(({ isLearner }) => !isLearner).toSorted((left, right) => rank(left) - rank(right));
@@ -96,6 +91,7 @@ function hasMajorityHash(
   return agree && hashed.length * 2 > voters.length && hashed.some(({ isGiven }) => isGiven);
 }
 
+/** Hashes one member at `revision`, or at its newest revision if that is undefined. Returns undefined if it cannot be asked. */
 async function requestHash(
   member: MemberFacts,
   revision: number | undefined,
@@ -136,6 +132,7 @@ async function hashAt(
   if (revision !== undefined && head > revision) return await ask(revision);
   const newest = await ask(0);
   if (revision === undefined || newest.revision === revision) return newest;
+  // A write has arrived since `head` was read.
   if (newest.revision > revision) return await ask(revision);
   throw new EtcdOpsError('ETCD_FAILED', {
     message: `it is only at revision ${newest.revision}, and the other members were hashed at revision ${revision}`,

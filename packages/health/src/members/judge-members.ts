@@ -45,6 +45,7 @@ function names(members: readonly Member[]): string[] {
  */
 function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
   const placeholder = members.find(({ learner, replacement }) => learner === true && replacement === true);
+  // The placeholder itself has returned if an etcd of another cluster runs at its address. Without a placeholder, the list is empty.
   return [...new Set(placeholder && [...(placeholder.foreign === true ? [placeholder.name] : []), ...removed])];
 }
 
@@ -74,6 +75,7 @@ function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
   const learner = members.find((member) => member.learner === true && member.differs !== true);
   if (learner !== undefined && !returnedMembers(etcd).includes(learner.name)) {
     const { name: member, peerUrl = '', state, version, replacement = false } = learner;
+    // A learner that is only unreachable from this host is assumed to run.
     const isRunning = version !== undefined || state === 'unreachable';
     const isWanted = isVoteWanted(counts.voters, replacement);
     problems.push({
@@ -95,6 +97,7 @@ function judgeData({ members, alarms, verdict }: EtcdFacts): HealthProblem[] {
 }
 
 function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
+  // Any alarm other than CORRUPT, which `judgeData` reports, is about space.
   if (etcd.alarms.some(({ kind }) => kind !== 'CORRUPT')) return [{ id: 'refuses-writes', facts: {} }];
   if (isQuotaUnknown(etcd)) {
     // If a database exceeds etcd's default quota and there is no alarm, the cluster must be configured with a larger quota.

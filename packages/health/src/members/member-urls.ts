@@ -26,9 +26,12 @@ export function trustedUrls(recorded: readonly string[], access: EtcdAccess): st
 /** Returns the valid URLs. Loopback URLs are left out, unless a given endpoint shows that etcd runs on this host. */
 export function urlsFromHere(advertised: readonly string[], given: readonly string[]): string[] {
   const mayBeLocal = given.some(dialsOwnHost);
-  return advertised
-    .map(plainEndpoint)
-    .filter((url) => /^https?:\/\/[^/@?#]+$/.test(url) && URL.canParse(url) && (mayBeLocal || !dialsOwnHost(url)));
+  return (
+    advertised
+      .map(plainEndpoint)
+      // The pattern accepts only a scheme, a host and a port.
+      .filter((url) => /^https?:\/\/[^/@?#]+$/.test(url) && URL.canParse(url) && (mayBeLocal || !dialsOwnHost(url)))
+  );
 }
 
 /** Returns the client URLs that no other member advertises. A URL that several members advertise is a load balancer or etcd's default. */
@@ -43,7 +46,7 @@ export function isAmong(endpoint: string, urls: readonly string[]): boolean {
   return urls.map(plainEndpoint).some((url) => url === plain || url.endsWith(`://${plain}`));
 }
 
-/** Removes a trailing slash, so that two spellings of an endpoint compare equal. */
+/** Removes trailing slashes and converts to lower case, so that two spellings of an endpoint compare equal. */
 export function plainEndpoint(url: string): string {
   return url.replace(/(?<!\/)\/+$/, '').toLowerCase();
 }

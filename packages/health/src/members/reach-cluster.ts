@@ -24,10 +24,7 @@ const RECORD_MS = 5_000;
 /** The timeout for a member to respond. A slower member is not used as an endpoint. The value allows for a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
-/**
- * Returns the cluster id and members that were recorded with the backups. Returns undefined if none are recorded, or if the store fails or
- * is too slow.
- */
+/** Returns the cluster id and members that were recorded with the backups, or undefined if there are none or the store fails. */
 export async function tryReadRecordedCluster(
   store: ObjectStore,
   cluster: string,
@@ -84,12 +81,14 @@ export async function followMajority(
 ): Promise<void> {
   const stored = await tryReadRecordedCluster(await context.openStore(spec.store), spec.name);
   const hasFallback = context.etcd.fallbackEndpoints(spec) !== undefined;
+  // This is undefined for a cluster that has only ever had one member, which has no fallback.
   const recorded = fallbackRecord(stored, hasFallback);
   // With `allowStale`, the user wants the state of the configured member, even without a quorum.
   if (spec.snapshots.allowStale === true || recorded === undefined) return;
   const areAllVotersConfigured = recordedVoters(recorded).every(({ clientUrls }) =>
     spec.endpoints.some((endpoint) => isAmong(endpoint, clientUrls)),
   );
+  // If every voter is a configured endpoint, the client already chooses among them.
   if (areAllVotersConfigured && !hasFallback) return;
   const access = { ...(await context.etcd.accessOf(spec)), recorded };
   const cluster = await surveyCluster(access, signal, 'auto');
@@ -100,10 +99,7 @@ export async function followMajority(
   context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }
 
-/**
- * Returns the majority's endpoints if no configured endpoint leads to the majority. If there is no quorum, every member that responds is an
- * acceptable fallback.
- */
+/** Returns the majority's endpoints if no configured endpoint leads to it. Without a quorum, every responding member qualifies. */
 export function chooseFallback(
   cluster: Assessment,
   { endpoints, recorded }: Pick<EtcdAccess, 'endpoints' | 'recorded'>,
@@ -112,6 +108,7 @@ export function chooseFallback(
   const voters = recorded === undefined ? [] : recordedVoters(recorded);
   const isMajority = (some: readonly MemberFacts[]): boolean =>
     some.filter(({ id }) => voters.some((voter) => voter.id === id)).length * 2 > voters.length;
+  // In a split brain, only the side with a majority of the recorded voters is acceptable.
   const sound: readonly MemberFacts[] =
     facts.sides === undefined
       ? members.filter((member) => member.sound.value !== 'no')

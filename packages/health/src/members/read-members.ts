@@ -63,10 +63,7 @@ export interface ReaderOptions {
   electionMs?: number;
   /** If set, only the configured endpoints are contacted, and missing members are diagnosed only if an endpoint fails. */
   isGivenOnly?: boolean;
-  /**
-   * Set if this object is kept, and queries the cluster every few seconds. Each poll of an idle cluster then costs only one status request
-   * and one read per member.
-   */
+  /** Set if this object is kept and polls every few seconds. An idle cluster then costs one status request and one read per member. */
   isPolling?: boolean;
   /** Caches the quotas from one query of the cluster to the next. With `false`, the members' settings are not read at all. */
   quotas?: QuotaCache | false;
@@ -77,10 +74,7 @@ export interface ObserveOptions {
   hash: HashMode;
   /** Overrides the recorded members in the connection settings. */
   recorded?: RecordedCluster | undefined;
-  /**
-   * Set for a backup. The leader is then hashed only if the followers alone do not form a majority with equal hashes. A single-member
-   * cluster is not hashed at all.
-   */
+  /** Set for a backup. The leader is hashed only if the followers form no majority with equal hashes, and a single member never. */
   isMajorityEnough?: boolean;
   /**
    * Set by callers that display a split brain instead of failing on it. With `writes`, the result includes what each of the separate
@@ -102,16 +96,10 @@ const DIALS_TO_DETECT_BALANCER = 4;
  * this many connections miss a member in only one of 3,000 attempts.
  */
 const DIALS_PER_MEMBER = 8;
-/**
- * When polling, how long the diagnosis of an unresponsive member is cached. A diagnosis is expensive, because it downloads another member's
- * metrics.
- */
+/** How long a poll caches the diagnosis of a silent member. A diagnosis is expensive, because it downloads another member's metrics. */
 const EXPLAINED_MS = 30_000;
 
-/**
- * Reads the member list and queries each member, including those that are not among the configured endpoints.
- * @throws EtcdOpsError as `MemberReader.read`.
- */
+/** Reads the member list and queries each member, also those that are not configured endpoints. It throws as `MemberReader.read`. */
 export async function readMembers(
   access: EtcdAccess | EtcdCluster,
   options: ReaderOptions & ObserveOptions,
@@ -120,10 +108,7 @@ export async function readMembers(
   return await reader.read(options);
 }
 
-/**
- * Queries the members of a cluster. It keeps its connections open, because a new connection through a TCP load balancer could lead to a
- * different member.
- */
+/** Queries the members of a cluster. It keeps its connections, because a new one through a load balancer may reach another member. */
 export class MemberReader implements Disposable {
   readonly #access: EtcdAccess;
   readonly #options: ReaderOptions;
@@ -136,9 +121,11 @@ export class MemberReader implements Disposable {
   readonly #shared = new Set<string>();
   /** The ids of the members that have responded at least once since this object was created. */
   readonly #answered = new Set<bigint>();
+  /** The caches of three results. Each entry is valid while its `state`, a string of the facts that it depends on, is unchanged. */
   readonly #explained = new Map<bigint, { state: string; untilMs: number; explanation: Explanation }>();
   readonly #addresses = new Map<bigint, { state: string; urls: string[] | undefined }>();
   #listed: { state: string; list: MemberInfo[] } | undefined;
+  /** The connection on which each member responded during the most recent reading. */
   #clients = new Map<bigint, EtcdMember>();
   #clusterId: bigint | undefined;
 
@@ -188,6 +175,7 @@ export class MemberReader implements Disposable {
     }
     // Query each address just once during this call, because every request to an unreachable address waits for the whole timeout.
     const answered = new Map<string, Promise<Link>>();
+    // Step 1: query the endpoints.
     const ask = async (url: string): Promise<Link> => {
       if (!answered.has(url)) answered.set(url, this.#ask(this.#clientAt(url), call));
       // Check the cluster id even for a cached response. The member id does not identify the cluster: an etcd of another cluster can have
@@ -205,18 +193,19 @@ export class MemberReader implements Disposable {
     });
     const endpoints = entryPoints.links.map(({ facts }) => facts);
     const ordered = mostCurrentFirst(entryPoints.links);
-    let failure = failureOf(ordered);
-    if (failure === undefined) this.#expect(ordered.find(({ facts }) => facts.status !== undefined)!);
-    const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await this.#list(ordered, call);
+    // Step 2: read the member list, and connect to each member. `failure` is set if no endpoint, or more than one cluster, responds.
+    let failure = findEndpointsFailure(ordered);
+    if (failure === undefined) this.#expectClusterOf(ordered.find(({ facts }) => facts.status !== undefined)!);
+    const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await this.#readList(ordered, call);
     const listed = isEtcdOpsError(list) ? [] : list;
     const links = await this.#locate(listed, ordered, { ask, call });
-    // Also query the members that were saved with the backups but are missing from the member list. The list may be wrong: if the member
-    // that founded a cluster restarts without its data, it keeps the old cluster id, but lists only itself.
+    // Step 3: query the recorded members that the list omits. A founder that restarts without data keeps the ID, but lists only itself.
     const knownCluster = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
     const unlisted = await Promise.all(
       recordedUrls(knownCluster ? unlistedMajority(knownCluster, listed) : [], this.#access).map(ask),
     );
     const related = unlisted.filter(({ facts }) => facts.status?.clusterId === this.#clusterId);
+    // Former members may run again. Those that are `outdated` count as removed, and any other may be a side of a split brain.
     const returned = knownCluster === undefined || listed.length === 0 ? [] : await askReturned();
     const outdated = knownCluster === undefined ? [] : superseded(returned, ordered[0], knownCluster);
     // Clusters with different ids count as a split brain only if one responds at an address in the other's member list.
@@ -231,6 +220,7 @@ export class MemberReader implements Disposable {
     if (sides.length > 0) return { atMs, endpoints, ...(await readSplitFacts(sides, split !== 'sides', call)) };
     const elsewhere = knownCluster === undefined ? [] : await findMajorityElsewhere(knownCluster, listed, this.#access);
     if (elsewhere.length > 0) failure ??= partitionedError(urls, elsewhere);
+    // Steps 4 and 5: diagnose the silent members, and compare the revisions and the hashes.
     const observed = await this.#observeMembers(listed, { entryPoints, links }, call);
     const clusterId = this.#clusterId ?? 0n;
     const leftOut =
@@ -267,7 +257,7 @@ export class MemberReader implements Disposable {
   }
 
   /** Returns the member list. It changes only through a raft entry, so when polling, it is cached until a member applies a new entry. */
-  async #list(ordered: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
+  async #readList(ordered: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
     const state = ordered
       .map(({ facts: { status } }) => [status?.memberId, status?.raftTerm, status?.raftAppliedIndex])
       .join();
@@ -278,6 +268,7 @@ export class MemberReader implements Disposable {
     return list;
   }
 
+  /** Adds to each member its diagnosis if it is silent, and otherwise its second read, its quota and its real peer URLs. */
   async #observeMembers(
     list: readonly MemberInfo[],
     { entryPoints, links }: { entryPoints: EntryPoints; links: ReadonlyMap<bigint, Link> },
@@ -295,17 +286,19 @@ export class MemberReader implements Disposable {
       this.#options.isGivenOnly !== true || entryPoints.links.some(({ facts }) => facts.failure !== undefined);
     let connectedPeers: Promise<bigint[] | undefined> | undefined;
     const connected = (): Promise<bigint[] | undefined> => (connectedPeers ??= this.#readConnectedPeers(served));
+    // A poll skips the second read if all members have reported the same revision.
     const haveSameRevision =
       this.#options.isPolling === true && new Set(served.map(({ readRevision }) => readRevision)).size === 1;
     return await Promise.all(
       members.map(async (member): Promise<MemberFacts> => {
         if (member.status === undefined) {
+          // A silent member may restart with another quota.
           if (this.#options.quotas !== false) this.#options.quotas?.forget(member.id);
           if (!mayDiagnose) return member;
           return {
             ...member,
             ...(await this.#explain(member, served.length, connected)),
-            ...byRecord(member, entryPoints),
+            ...factsFromRecord(member, entryPoints),
           };
         }
         this.#answered.add(member.id);
@@ -350,6 +343,7 @@ export class MemberReader implements Disposable {
           );
           tried.push(...(await Promise.all(untriedUrls.map(ask))));
         }
+        // Prefer the member's own address, then any endpoint at which it has answered, and last a failed attempt.
         const link =
           [...tried, ...given].find((one) => isOf(one, info.id)) ??
           tried.find(({ facts }) => facts.status === undefined);
@@ -357,17 +351,24 @@ export class MemberReader implements Disposable {
       }),
     );
     if (!mayDialAdvertised || this.#options.isPolling === true) return links;
+    // An endpoint that is no member's own address may be a load balancer, behind which the missing members can be reached.
     const owned = list.flatMap((info) => ownClientUrls(info, list));
     for (const link of given) {
       if (link.facts.status === undefined || link.facts.isMixed === true) continue;
-      if (!isAmong(link.client.endpoint, owned)) await this.#dialFor(list, link, links, call);
+      if (!isAmong(link.client.endpoint, owned)) await this.#dialThroughBalancer(list, link, links, call);
     }
     return links;
   }
 
   /** Connects repeatedly to an address that may be a load balancer, until each member has responded on some connection. */
-  async #dialFor(list: readonly MemberInfo[], first: Link, links: Map<bigint, Link>, call: CallOptions): Promise<void> {
+  async #dialThroughBalancer(
+    list: readonly MemberInfo[],
+    first: Link,
+    links: Map<bigint, Link>,
+    call: CallOptions,
+  ): Promise<void> {
     const { endpoint } = first.client;
+    // A member without a name has never started, so no connection can reach it.
     const isMissing = (id: bigint | undefined): boolean =>
       list.some((info) => info.id === id && info.name !== '' && links.get(id)?.facts.status === undefined);
     if (list.filter(({ clientUrls }) => isAmong(endpoint, clientUrls)).length > 1) this.#shared.add(endpoint);
@@ -382,17 +383,16 @@ export class MemberReader implements Disposable {
       if (id !== undefined && id !== first.facts.status!.memberId) this.#shared.add(endpoint);
       const link = isMissing(id) ? await this.#ask(client, call) : undefined;
       if (link !== undefined && link.facts.status?.memberId === id && link.facts.isMixed !== true) links.set(id!, link);
+      // The connection has led to no missing member. Close it, unless it was borrowed or is the first one.
       else if (client !== first.client && this.#opened.delete(client)) client[Symbol.dispose]();
     }
   }
 
-  /**
-   * Returns the peers that a member of the quorum, preferably the leader, is connected to. Returns undefined if its metrics are
-   * unavailable.
-   */
+  /** Returns the peers that a member of the quorum, preferably the leader, is connected to, or undefined without its metrics. */
   async #readConnectedPeers(served: readonly MemberFacts[]): Promise<bigint[] | undefined> {
     const asked = served.find(({ status }) => status?.isLeader === true) ?? served[0];
     const found = asked === undefined ? undefined : await readPeerConnections(asked.endpoint!, this.#access, asked.id);
+    // Behind a load balancer, the metrics may come from another member. They count only if that member is in the quorum too.
     return served.some(({ id }) => id === found?.memberId) ? found?.connected : undefined;
   }
 
@@ -416,6 +416,7 @@ export class MemberReader implements Disposable {
     if (explanation.isConnected === true) {
       this.#explained.set(id, { state, untilMs: performance.now() + EXPLAINED_MS, explanation });
     }
+    // The member may restart with other flags.
     this.#addresses.delete(id);
     return explanation;
   }
@@ -434,6 +435,7 @@ export class MemberReader implements Disposable {
       this.#addresses.set(id, { state, urls: await findActualPeerUrls(member, this.#access) });
     }
     const urls = this.#addresses.get(id)?.urls;
+    // URLs that a listed member has are no new address.
     return list.some((other) => sharesPeerUrl(other, { peerUrls: urls ?? [] })) ? undefined : urls;
   }
 
@@ -455,7 +457,7 @@ export class MemberReader implements Disposable {
   }
 
   /** Remembers the cluster id of this connection as the expected one, so that any address that leads to a different cluster fails. */
-  #expect({ facts: { endpoint, status } }: Link): void {
+  #expectClusterOf({ facts: { endpoint, status } }: Link): void {
     this.#clusterId ??= status!.clusterId;
     for (const client of this.#opened) client.expectCluster(this.#clusterId, endpoint);
   }
@@ -480,10 +482,11 @@ export class MemberReader implements Disposable {
 }
 
 /** Returns what the member list in the backups says about a member that returned no status. */
-function byRecord(
+function factsFromRecord(
   member: MemberInfo,
   { recorded, impostors = [] }: EntryPoints,
 ): Pick<MemberFacts, 'replaces' | 'otherClusterId'> {
+  // Only a member that has not started, and so has no name, can be the replacement of another.
   const { former = [], members = [] } = member.name === '' ? (recorded ?? {}) : {};
   const replaces = [...former, ...members].findLast((one) => one.name !== '' && sharesPeerUrl(one, member));
   const impostor = impostors.find((one) => sharesPeerUrl(one, member) || isAmong(one.endpoint, member.clientUrls));
@@ -503,7 +506,8 @@ async function readSplitFacts(
   return { clusterId: sides[0]!.clusterId, members, alarms, isHashed: false, sides };
 }
 
-function failureOf(given: readonly Link[]): EtcdOpsError | undefined {
+/** Returns an error if no endpoint has responded, or if the endpoints belong to different clusters. */
+function findEndpointsFailure(given: readonly Link[]): EtcdOpsError | undefined {
   const all = given.map(({ facts }) => facts);
   const reached = all.flatMap(({ endpoint, status }) => (status === undefined ? [] : [{ endpoint, status }]));
   if (reached.length === 0) {
@@ -530,5 +534,5 @@ async function readMemberList(given: readonly Link[], call: CallOptions): Promis
     if (!isEtcdOpsError(list)) return list;
     failures.push(list);
   }
-  return failures[0] ?? failureOf(given)!;
+  return failures[0] ?? findEndpointsFailure(given)!;
 }

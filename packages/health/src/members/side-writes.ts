@@ -24,6 +24,7 @@ export async function readSideWrites(
   call: CallOptions,
 ): Promise<SideWrites[] | undefined> {
   const histories = await orError(async () => {
+    // -1 means that no compact revision is known yet.
     const compactions = await Promise.all(sides.map(({ client }) => findCompactRevision(client, -1, call)));
     const lowest = Math.min(...sides.map(({ revision }) => revision));
     const compacted = Math.max(1, ...compactions.map(({ compactRevision }) => compactRevision));
@@ -47,15 +48,17 @@ export function compareSides(
   after: number,
   sides: readonly { revision: number; rows: readonly RevisionRows[] }[],
 ): SideWrites[] | undefined {
-  let shared = 0;
+  let sharedCount = 0;
   const isShared = (digest: string | undefined): boolean =>
-    digest !== undefined && sides.every(({ rows }) => rows[shared]?.digest === digest);
-  while (isShared(sides[0]!.rows[shared]?.digest)) shared++;
-  const since = after + shared;
-  if (sides.some(({ revision, rows }) => revision > since && rows.length <= shared)) return undefined;
+    digest !== undefined && sides.every(({ rows }) => rows[sharedCount]?.digest === digest);
+  while (isShared(sides[0]!.rows[sharedCount]?.digest)) sharedCount++;
+  const since = after + sharedCount;
+  // Give up if the rows of a side end before the first difference could be seen.
+  if (sides.some(({ revision, rows }) => revision > since && rows.length <= sharedCount)) return undefined;
   return sides.map(({ revision, rows }) => {
-    const keys = [...new Set(rows.slice(shared).flatMap((one) => one.keys))];
-    const isExact = shared > 0 || after === 1;
+    const keys = [...new Set(rows.slice(sharedCount).flatMap((one) => one.keys))];
+    // If the first compared revision already differs, the sides may have diverged earlier. Revision 1 is the start of every history.
+    const isExact = sharedCount > 0 || after === 1;
     return {
       since,
       isExact,
@@ -84,6 +87,7 @@ async function readRevisions(
       const row = bytes.subarray(start, end);
       const entry = (read[revision - after - 1] ??= { hash: createHash('sha256'), keys: [] });
       entry.hash.update(row);
+      // One key more than is named shows that there are more.
       if (entry.keys.length <= KEYS_NAMED_MAX) entry.keys.push(keyText(Buffer.from(scanKeyValue(row).key)));
       bytesRead += row.length;
     },
@@ -94,6 +98,7 @@ async function readRevisions(
   };
   const limits = [stop.signal, responseTimeout(timeoutMs), ...(signal === undefined ? [] : [signal])];
   await client.watch({ startRevision: after + 1, sink, signal: AbortSignal.any(limits) }).closed;
+  // A revision without rows leaves a hole in the array.
   return Array.from(read.slice(0, completeCount), (one) => ({
     digest: one?.hash.digest('hex') ?? '',
     keys: one?.keys ?? [],

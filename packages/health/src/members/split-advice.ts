@@ -55,6 +55,7 @@ export function describeSide({ members, revision, hasQuorum, writes }: SideOutli
   const state = hasQuorum
     ? { en: `${name} accepts writes, is at revision ${head}`, zh: `${name} 可以写入，revision 为 ${head}` }
     : { en: `${name} has no quorum, is at revision ${head}`, zh: `${name} 不足法定人数，revision 为 ${head}` };
+  // Without a third clause, the two clauses are joined by "and".
   if (writes === undefined) return { en: `${state.en.replace(', is', ' and is')}.`, zh: `${state.zh}。` };
   const [since, count] = [formatCount(writes.since), formatCount(writes.revisions)];
   const sinceText = writes.isExact
@@ -76,6 +77,7 @@ export function describeSide({ members, revision, hasQuorum, writes }: SideOutli
   };
 }
 
+/** Returns the steps for keeping one side: the members to stop, and the command that rebuilds the cluster from the kept side. */
 function choiceOf(kept: Side, sides: readonly Side[]): NonNullable<WayOut['choices']>[number] {
   const others = sides.filter((side) => side !== kept).flatMap(({ members }) => members);
   const [name, stop] = [kept.members.map(memberName).join('+'), others.map(memberName)];
@@ -91,10 +93,10 @@ function choiceOf(kept: Side, sides: readonly Side[]): NonNullable<WayOut['choic
 
 /** Returns the command that rejoins members to a cluster. If a member is not in the member list, the command includes its URLs. */
 export function rejoinWords(members: readonly MemberInfo[], listed: readonly MemberInfo[]): string[] {
-  const entryOf = ({ peerUrls }: MemberInfo): MemberInfo | undefined =>
+  const listedEntry = ({ peerUrls }: MemberInfo): MemberInfo | undefined =>
     listed.find((one) => one.peerUrls.some((url) => isAmong(url, peerUrls)));
   const wordOf = (member: MemberInfo & { word?: string }): string => member.word ?? memberName(member);
-  const unlisted = members.filter((member) => entryOf(member) === undefined);
+  const unlisted = members.filter((member) => listedEntry(member) === undefined);
   const flag = (name: string, field: 'peerUrls' | 'clientUrls'): string[] => {
     const urls = unlisted.flatMap((member) => member[field].map((url) => `${memberName(member)}=${url}`));
     return urls.length === 0 ? [] : [name, urls.join(',')];
@@ -102,7 +104,7 @@ export function rejoinWords(members: readonly MemberInfo[], listed: readonly Mem
   return [
     'recover',
     'member',
-    ...members.map((member) => wordOf(entryOf(member) ?? member)),
+    ...members.map((member) => wordOf(listedEntry(member) ?? member)),
     ...flag('--peer-urls', 'peerUrls'),
     ...flag('--client-urls', 'clientUrls'),
   ];

@@ -11,10 +11,7 @@ export function isHealthy({ state }: AssessedMember): boolean {
   return state === 'healthy' || state === 'waiting';
 }
 
-/**
- * Returns whether a member counts towards the quorum. It is enough that the member is connected to its peers. etcd uses the same test
- * before it changes the membership.
- */
+/** Returns whether a member counts towards the quorum. Being connected to its peers is enough, as in etcd's own membership check. */
 export function hasVote(member: AssessedMember): boolean {
   return !member.isLearner && (isHealthy(member) || (member.state === 'unreachable' && member.isConnected === true));
 }
@@ -29,6 +26,7 @@ export function countVotes(members: readonly AssessedMember[], quorum: Fact['val
     healthy: voters.filter((member) => isHealthy(member) && member.sound.value !== 'no').length,
     unknown: voters.filter(({ state }) => state === 'unreachable').length,
     needed,
+    // A consistent read outranks the count: with a quorum the result is never negative, and without a confirmed one it always is.
     mayFail: quorum === 'yes' ? Math.max(0, spare) : Math.min(-1, spare),
   };
 }

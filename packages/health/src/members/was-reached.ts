@@ -8,6 +8,7 @@ import type { HealthFacts } from '../health-facts.ts';
 export function wasReached({ report, backups }: HealthFacts): boolean | undefined {
   const stored = backups instanceof EtcdOpsError ? undefined : backups;
   if (stored?.newestFull !== undefined) return true;
+  // This is false if the backups were read, and undefined if they were not.
   if (report === undefined) return stored && false;
   const { capture, durable, last, repository } = report;
   // The `tick` of a failed snapshot is that of the last successful one.

@@ -30,10 +30,7 @@ interface Before {
   isOpen?: boolean;
 }
 
-/**
- * The flag for the cluster name. The command that is stored in an alarm starts with the program name, and ends with this flag and the
- * cluster name.
- */
+/** The command that is stored in an alarm starts with the program name, and ends with this flag and the cluster name. */
 const NAME_FLAG = '--cluster-name';
 
 const SEE_IT: Remedy = (say) => ({
@@ -51,6 +48,7 @@ export const DATA_PROBLEMS = {
     page: 'restore.md#most-keys-are-gone',
     describe: ({ keys, keysBefore, ...before }) => ({
       message:
+        // If at least half of the keys remain, the loss is that of the history.
         before.isOpen === true && 2 * keys >= keysBefore
           ? HISTORY_LOST
           : {
@@ -78,19 +76,21 @@ export const DATA_PROBLEMS = {
     page: 'deleted.md#an-alarm-reports-a-deletion',
     describe: (alarm) => {
       const { id = '', what, name = '', keys = 0, command } = alarm;
-      const words = what === undefined ? alarm.subject : deletionInWords({ ...alarm, what, name, keys });
+      // An alarm of the services describes the deletion in `what`. One from the repository has at most a `subject`.
+      const description = what === undefined ? alarm.subject : deletionInWords({ ...alarm, what, name, keys });
       const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
-      const lookUp = words === undefined ? [SEE_IT] : [];
+      const lookUp = description === undefined ? [SEE_IT] : [];
       const notes = [describeVolumes(alarm), ...describeAlarmState(alarm), describePin(alarm), ...lookUp, UNDO_IT];
       return {
         message:
-          words === undefined
+          description === undefined
             ? { en: `The deletion ${id} may be an accident.`, zh: `删除 ${id} 可能是误操作。` }
             : {
-                en: `A deletion may be an accident: ${words.en}${tenant}.`,
-                zh: `一次删除可能是误操作：${words.zh}${tenant}。`,
+                en: `A deletion may be an accident: ${description.en}${tenant}.`,
+                zh: `一次删除可能是误操作：${description.zh}${tenant}。`,
               },
         advice: (say) => inEachLanguage((language) => notes.map((note) => renderOn(note, say)[language]).join('')),
+        // The stored command is used without its program name and its cluster name, which `describeProblem` adds again.
         command:
           command?.slice(1, command.includes(NAME_FLAG) ? command.lastIndexOf(NAME_FLAG) : undefined) ??
           (id === '' ? ['deleted'] : ['undelete', '--deletion', accidentId(id)]),
@@ -140,6 +140,7 @@ function describeAlarmState({ volumes = [], unreadClaims, missing, series }: Del
   ].filter((note) => note !== false);
 }
 
+/** Warns about the volumes that can still be saved. They have no state in `now` yet. */
 function describeVolumes(alarm: DeletionFacts): LocalizedText {
   const volumes = alarm.volumes?.filter(({ now }) => now === undefined) ?? [];
   if (volumes.length === 0) return { en: '', zh: '' };
@@ -153,6 +154,7 @@ function describeVolumes(alarm: DeletionFacts): LocalizedText {
 
 function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
   if (pin === undefined) {
+    // Without `command` either, the alarm comes from an earlier version, so it is unknown whether there is a pin.
     if (command === undefined) return { en: '', zh: '' };
     return {
       en: 'The state before the deletion is not pinned (protected from automatic cleanup). ',

@@ -16,14 +16,14 @@ interface Voters {
 const QUORUM_PAGE = 'quorum-lost.md';
 const MEMBER_PAGE = 'member-lost.md';
 const SPACE_PAGE = 'database-full.md';
-const STILL_PAGE = 'monitoring.md#backups-stand-still';
+const STALLED_PAGE = 'monitoring.md#backups-stand-still';
 const MEMBERS_PAGE = 'maintenance.md#health-of-all-members-members';
 
-function listed(members: readonly string[]): LocalizedText {
+function joinNames(members: readonly string[]): LocalizedText {
   return { en: members.join(', '), zh: members.join('、') };
 }
 
-function answers({ answering, voters }: Voters): LocalizedText {
+function countAnswers({ answering, voters }: Voters): LocalizedText {
   // With authentication, etcd lists its members only after a login, which needs a quorum.
   if (voters === 0) return { en: 'its members cannot be listed', zh: '无法获取其成员列表' };
   return {
@@ -32,7 +32,7 @@ function answers({ answering, voters }: Voters): LocalizedText {
   };
 }
 
-function asProblem({ message, command: { lead, words } }: ReturnType<typeof diagnoseJoin>): ProblemTexts {
+function diagnosisTexts({ message, command: { lead, words } }: ReturnType<typeof diagnoseJoin>): ProblemTexts {
   return { message, advice: { en: `${lead.en}:`, zh: `${lead.zh}：` }, command: words };
 }
 
@@ -66,6 +66,7 @@ const ALERTED_RECOVERY: ProblemTexts = {
 
 /** Names the addresses and their errors early, because the overview of a fleet shows only the beginning of a message. */
 function describeSilence(reason: Failure | undefined): LocalizedText {
+  // Keep only what is in the parentheses, without the name of the call.
   // The etcd client wraps the errors of the endpoints as in `etcd: no endpoint can be used (Status at ADDRESS: ERROR; ...)`.
   const details = oneLine(reason?.message ?? '')
     .replace(/^etcd: [^(]*\((.*?)\)?$/, '$1')
@@ -76,10 +77,7 @@ function describeSilence(reason: Failure | undefined): LocalizedText {
   };
 }
 
-/**
- * Defines a health problem that means that etcd is down. If an unfinished recovery caused the outage, the advice is to continue that
- * recovery instead of starting another.
- */
+/** Defines a problem that means that etcd is down. If an unfinished recovery caused the outage, the advice is to continue it. */
 function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts & { recovery?: RecoveryFacts }> {
   return { ...kind, describe: (facts) => (facts.recovery ? describeRecovery(facts.recovery) : kind.describe(facts)) };
 }
@@ -93,11 +91,11 @@ export const ETCD_PROBLEMS = {
     page: 'members-split.md',
     describe: ({ sides, states = [] }) => {
       const names = sides.map((members) => members.join('+'));
-      const wrote = states.map(describeSide);
+      const sideTexts = states.map(describeSide);
       return {
         message: {
-          en: `etcd has a split brain, with ${sides.length} separate clusters: ${names.join(' and ')}.${wrote.map(({ en }) => ` ${en}`).join('')}`,
-          zh: `etcd 发生脑裂，成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。${wrote.map(({ zh }) => zh).join('')}`,
+          en: `etcd has a split brain, with ${sides.length} separate clusters: ${names.join(' and ')}.${sideTexts.map(({ en }) => ` ${en}`).join('')}`,
+          zh: `etcd 发生脑裂，成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。${sideTexts.map(({ zh }) => zh).join('')}`,
         },
         advice: {
           en: 'You must decide which side to keep. To see what each side has written, and the command for each choice:',
@@ -113,19 +111,19 @@ export const ETCD_PROBLEMS = {
     state: 'no-quorum',
     page: QUORUM_PAGE,
     describe: (facts) => {
-      const down = listed(facts.members);
-      const first =
+      const down = joinNames(facts.members);
+      const firstStep =
         facts.members.length === 0
           ? { en: 'Check the network and the certificates between the members.', zh: '请检查成员之间的网络与证书。' }
           : { en: `Start etcd on the host of ${down.en}.`, zh: `请在 ${down.zh} 的主机上启动 etcd。` };
       return {
         message: {
-          en: `etcd has no quorum and accepts no writes: ${answers(facts).en}.`,
-          zh: `etcd 不足法定人数，无法写入：${answers(facts).zh}。`,
+          en: `etcd has no quorum and accepts no writes: ${countAnswers(facts).en}.`,
+          zh: `etcd 不足法定人数，无法写入：${countAnswers(facts).zh}。`,
         },
         advice: {
-          en: `${first.en} If a majority is permanently lost, rebuild the cluster from the surviving members or the backups, whichever has the newest data ${WITH_SSH.en}:`,
-          zh: `${first.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群${WITH_SSH.zh}：`,
+          en: `${firstStep.en} If a majority is permanently lost, rebuild the cluster from the surviving members or the backups, whichever has the newest data ${WITH_SSH.en}:`,
+          zh: `${firstStep.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群${WITH_SSH.zh}：`,
         },
         command: ['recover', 'quorum'],
       };
@@ -141,7 +139,7 @@ export const ETCD_PROBLEMS = {
       const message = describeSilence(reason);
       if (isNeverReached) {
         const advice = loopbackAdvice([String(reason?.facts?.['endpoint'])]) ?? CHECK_ADDRESS;
-        return { message, advice, lead: TEST_CONNECTION, command: ['check'], page: STILL_PAGE };
+        return { message, advice, lead: TEST_CONNECTION, command: ['check'], page: STALLED_PAGE };
       }
       return {
         message,
@@ -160,8 +158,8 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `The configured endpoints no longer lead to the cluster, and its members ${listed(members).en} are still running but cannot be queried from this host.`,
-        zh: `endpoint 已无法通向集群，但 ${listed(members).zh} 仍在运行，只是无法从本机访问。`,
+        en: `The configured endpoints no longer lead to the cluster, and its members ${joinNames(members).en} are still running but cannot be queried from this host.`,
+        zh: `endpoint 已无法通向集群，但 ${joinNames(members).zh} 仍在运行，只是无法从本机访问。`,
       },
       advice: {
         en: `Do not rebuild the cluster. To see the repair steps, run this on the host of ${members[0]}:`,
@@ -183,14 +181,15 @@ export const ETCD_PROBLEMS = {
             message: facts.alerted
               ? ALERTED
               : {
-                  en: `It is unknown whether etcd has a quorum: ${answers(facts).en}.`,
-                  zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
+                  en: `It is unknown whether etcd has a quorum: ${countAnswers(facts).en}.`,
+                  zh: `无法确定 etcd 是否达到法定人数：${countAnswers(facts).zh}。`,
                 },
             advice: {
               en: `Check the hosts that do not respond. If a majority is permanently lost, rebuild the cluster with the following command, which refuses to run while there is a quorum ${WITH_SSH.en}:`,
               zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
             },
             command: ['recover', 'quorum'],
+            // If every voter responds, other advice replaces the above.
             ...(facts.voters > 0 && facts.answering === facts.voters && ALL_ANSWER),
           },
   }),
@@ -209,8 +208,8 @@ export const ETCD_PROBLEMS = {
           }
         : {
             message: {
-              en: `The data of ${listed(members).en} differs from that of the other members.`,
-              zh: `${listed(members).zh} 的数据与其他成员不一致。`,
+              en: `The data of ${joinNames(members).en} differs from that of the other members.`,
+              zh: `${joinNames(members).zh} 的数据与其他成员不一致。`,
             },
             advice: {
               en: 'Do not restore from the member whose data differs. Replace the damaged member:',
@@ -237,7 +236,7 @@ export const ETCD_PROBLEMS = {
   'member-address': problemKind<AddressFacts>({
     severity: 'warning',
     page: MEMBERS_PAGE,
-    describe: (facts) => asProblem(diagnoseAddress(facts)),
+    describe: (facts) => diagnosisTexts(diagnoseAddress(facts)),
   }),
 
   'member-returned': problemKind<{ members: string[] }>({
@@ -245,8 +244,8 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `etcd is running again on ${listed(members).en}, but outside this cluster, so its clients may read stale data and lose their writes.`,
-        zh: `${listed(members).zh} 上的 etcd 又在本集群之外运行，客户端可能从那里读到旧数据，写入也可能丢失。`,
+        en: `etcd is running again on ${joinNames(members).en}, but outside this cluster, so its clients may read stale data and lose their writes.`,
+        zh: `${joinNames(members).zh} 上的 etcd 又在本集群之外运行，客户端可能从那里读到旧数据，写入也可能丢失。`,
       },
       advice: {
         en: `Rejoin the member to this cluster immediately ${WITH_SSH.en}:`,
@@ -259,12 +258,12 @@ export const ETCD_PROBLEMS = {
   'member-joining': problemKind<JoinFacts>({
     severity: 'warning',
     page: MEMBER_PAGE,
-    describe: (facts) => asProblem(diagnoseJoin(facts)),
+    describe: (facts) => diagnosisTexts(diagnoseJoin(facts)),
   }),
 
   /**
    * `members` lists the members that are down. `cutOff` lists those of them that are running but have no connection to the leader.
-   * `foreign` lists those at whose address a different cluster runs.
+   * `foreign` lists those at whose address a different cluster runs, and `hanging` those that accept connections but do not respond.
    */
   'member-down': problemKind<Voters & { cutOff: string[]; foreign?: string[]; hanging?: string[] }>({
     severity: 'warning',
@@ -272,35 +271,35 @@ export const ETCD_PROBLEMS = {
     page: MEMBER_PAGE,
     describe: ({ members, cutOff, voters, foreign = [], hanging = [] }) => {
       const stopped = members.filter((name) => !cutOff.includes(name));
-      const [all, who] = [listed(members), listed(stopped)];
+      const [allNames, stoppedNames] = [joinNames(members), joinNames(stopped)];
       const message = {
-        en: `${all.en} ${members.length === 1 ? 'is' : 'are'} down, and ${voters - members.length} of ${voters} members keep the quorum.`,
-        zh: `${all.zh} 已离线，${voters} 个成员中有 ${voters - members.length} 个在维持法定人数。`,
+        en: `${allNames.en} ${members.length === 1 ? 'is' : 'are'} down, and ${voters - members.length} of ${voters} members keep the quorum.`,
+        zh: `${allNames.zh} 已离线，${voters} 个成员中有 ${voters - members.length} 个在维持法定人数。`,
       };
       if (hanging.length > 0) {
         const advice = {
-          en: `etcd on ${listed(hanging).en} accepts connections, but does not respond. Restart etcd there, and check the members again:`,
-          zh: `${listed(hanging).zh} 上的 etcd 接受连接，但没有响应。请将其重启，然后重新查询：`,
+          en: `etcd on ${joinNames(hanging).en} accepts connections, but does not respond. Restart etcd there, and check the members again:`,
+          zh: `${joinNames(hanging).zh} 上的 etcd 接受连接，但没有响应。请将其重启，然后重新查询：`,
         };
         return { message, advice, command: ['members'] };
       }
       if (foreign.length > 0) {
         const advice = {
-          en: `The etcd on the host of ${listed(foreign).en} runs as a different cluster, and serves different data to its clients. Replace the member ${WITH_SSH.en}:`,
-          zh: `${listed(foreign).zh} 主机上的 etcd 属于另一个集群，其客户端读到的是不同的数据。请更换该成员${WITH_SSH.zh}：`,
+          en: `The etcd on the host of ${joinNames(foreign).en} runs as a different cluster, and serves different data to its clients. Replace the member ${WITH_SSH.en}:`,
+          zh: `${joinNames(foreign).zh} 主机上的 etcd 属于另一个集群，其客户端读到的是不同的数据。请更换该成员${WITH_SSH.zh}：`,
         };
         return { message, advice, command: ['recover', 'member', ...stopped] };
       }
       if (stopped.length === 0) {
         const advice = {
-          en: `Check the network, the peer URLs and the peer certificates of ${all.en}. Then check the members again:`,
-          zh: `请检查 ${all.zh} 的网络、peer URL 和 peer 证书，然后重新查询：`,
+          en: `Check the network, the peer URLs and the peer certificates of ${allNames.en}. Then check the members again:`,
+          zh: `请检查 ${allNames.zh} 的网络、peer URL 和 peer 证书，然后重新查询：`,
         };
         return { message, advice, command: ['members'] };
       }
       const advice = {
-        en: `Start etcd on the host of ${who.en}. If its data is lost, replace the member ${WITH_SSH.en}:`,
-        zh: `请在 ${who.zh} 的主机上启动 etcd。若其数据已丢失，请更换该成员${WITH_SSH.zh}：`,
+        en: `Start etcd on the host of ${stoppedNames.en}. If its data is lost, replace the member ${WITH_SSH.en}:`,
+        zh: `请在 ${stoppedNames.zh} 的主机上启动 etcd。若其数据已丢失，请更换该成员${WITH_SSH.zh}：`,
       };
       return { message, advice, command: ['recover', 'member', ...stopped] };
     },
@@ -344,8 +343,8 @@ export const ETCD_PROBLEMS = {
     page: MEMBERS_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `etcd is still running on ${listed(members).en} although that member was removed from the cluster, so its clients may read stale data.`,
-        zh: `${listed(members).zh} 已从集群中移除，但仍在运行，客户端可能从那里读到旧数据。`,
+        en: `etcd is still running on ${joinNames(members).en} although that member was removed from the cluster, so its clients may read stale data.`,
+        zh: `${joinNames(members).zh} 已从集群中移除，但仍在运行，客户端可能从那里读到旧数据。`,
       },
       advice: {
         en: 'Stop etcd on that host. To see the command that rejoins the member:',
@@ -360,8 +359,8 @@ export const ETCD_PROBLEMS = {
     page: MEMBERS_PAGE,
     describe: ({ members }) => ({
       message: {
-        en: `${listed(members).en} ${members.length === 1 ? 'lags' : 'lag'} behind the leader.`,
-        zh: `${listed(members).zh} 落后于 leader。`,
+        en: `${joinNames(members).en} ${members.length === 1 ? 'lags' : 'lag'} behind the leader.`,
+        zh: `${joinNames(members).zh} 落后于 leader。`,
       },
       advice: {
         en: 'If the lag persists, check the disk and the load on that host. To see the size of the lag:',

@@ -15,6 +15,7 @@ const TAKE_FULL = {
   command: ['snapshot', '--once', '--like-daemon'],
 };
 
+/** The texts for a failed invariant that no other problem explains. The other invariants get a general text. */
 const UNEXPLAINED: Partial<Record<InvariantId, ProblemTexts>> = {
   chain: {
     message: { en: 'The newest state cannot be restored from the store.', zh: '无法从存储恢复最新的状态。' },
@@ -33,6 +34,7 @@ const UNEXPLAINED: Partial<Record<InvariantId, ProblemTexts>> = {
   },
 };
 
+/** The message for each kind of loss in `backups-lost`. */
 const LOSSES: Readonly<Record<string, LocalizedText>> = {
   fulls: {
     en: 'All full snapshots disappeared from the store, so earlier states may be lost.',
@@ -48,6 +50,7 @@ const LOSSES: Readonly<Record<string, LocalizedText>> = {
   },
 };
 
+/** For each kind of weakened setting, the end of a sentence that begins with "The host X". */
 const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
   encryption: { en: 'stores backups without encryption now', zh: '现在保存的备份不再加密' },
   recipients: {
@@ -74,6 +77,7 @@ const SETTINGS_ZH: Readonly<Record<string, string>> = {
 type WeakenedFacts = {
   what: string;
   host: string;
+  /** Set for a pending retention change: until when the previous retention applies. */
   heldUntil?: string;
   destination?: string;
   retentions?: { from: PolicySettings; to: PolicySettings };
@@ -102,11 +106,11 @@ function describePendingRetention(
         en: `The host ${host} is configured with a shorter retention${where.en}.`,
         zh: `主机 ${host} ${where.zh}使用了更短的保留策略。`,
       };
-  const values = describeOldAndNew(retentions);
+  const oldAndNew = describeOldAndNew(retentions);
   return {
     message: {
-      en: `${cause.en}${values.en} The previous retention applies until ${until}, after which older backups are deleted.`,
-      zh: `${cause.zh}${values.zh}原策略继续生效至 ${until}，之后较早的备份将被删除。`,
+      en: `${cause.en}${oldAndNew.en} The previous retention applies until ${until}, after which older backups are deleted.`,
+      zh: `${cause.zh}${oldAndNew.zh}原策略继续生效至 ${until}，之后较早的备份将被删除。`,
     },
     advice: {
       en: 'If the settings are wrong or outdated, correct them before the older backups are deleted. If the shorter retention is intended, confirm it:',
@@ -208,8 +212,8 @@ export const INVARIANT_PROBLEMS = {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',
       };
-      const both = describeOldAndNew(facts.retentions);
-      const message = { en: `The host ${host} ${en}.${both.en}`, zh: `主机 ${host} ${zh}。${both.zh}` };
+      const oldAndNew = describeOldAndNew(facts.retentions);
+      const message = { en: `The host ${host} ${en}.${oldAndNew.en}`, zh: `主机 ${host} ${zh}。${oldAndNew.zh}` };
       if (what === 'retention' || what === 'destinations') {
         const advice = {
           en: 'If that was not intended, correct the settings on that host. Otherwise, this warning clears after a day, or when you confirm the change:',

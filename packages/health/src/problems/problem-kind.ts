@@ -33,10 +33,7 @@ export const CLUSTER_STATES = [
 export type ClusterState = (typeof CLUSTER_STATES)[number];
 
 export interface ProblemTexts {
-  /**
-   * One sentence that says what is wrong. It must not mention how long ago something happened, so that the text changes only when the facts
-   * change.
-   */
+  /** One sentence that says what is wrong. It must not say how long ago something happened, so that it changes only with the facts. */
   message: LocalizedText;
   /** What the user should do. If `lead` is not set, this text ends with a colon, because the suggested command is printed after it. */
   advice: Remedy;
@@ -74,8 +71,8 @@ export function describeCause(failure: Failure): { cause: LocalizedText; remedy:
     const [en, zh] = ['The log of the daemon has the details.', '详情见守护进程的日志。'];
     return { cause: inEnglish, remedy: { en: failure.remedy ?? en, zh: failure.remedy ?? zh } };
   }
-  const given = failure.remedy === undefined ? {} : { remedy: failure.remedy };
-  const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...given });
+  const sentRemedy = failure.remedy === undefined ? {} : { remedy: failure.remedy };
+  const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...sentRemedy });
   // Earlier versions of the services send no `facts`, which most Chinese messages need. The English text is then used for both languages.
   const cause = facts === undefined ? inEnglish : { en: inEnglish.en, zh: `${failureLine(error).zh}(${code})` };
   return { cause, remedy: (say) => failureTexts(error, say).remedy };

@@ -20,10 +20,7 @@ export interface ProblemRule {
   delayMs: number;
   /** Problems in the same group share one alert. By default, each kind of problem is its own group. */
   group?: string;
-  /**
-   * The field of the problem that separates its alerts, like a label in Prometheus. For example, with `service`, each missing service gets
-   * its own alert.
-   */
+  /** The field of the problem that separates its alerts, like a label in Prometheus. With `service`, each service gets its own alert. */
   per?:
     | 'id'
     | 'service'
@@ -53,70 +50,72 @@ export interface ProblemRule {
  */
 type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
 /** A rule with overrides: `on` holds the values that apply when the problem has a failure of a given class. */
-type Row = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
+type RuleWithOverrides = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
 
 /**
  * An alert delay that is longer than a leader election or the restart of a single member. It is short enough to leave 30 seconds for
  * detecting the problem and delivering the alert.
  */
-const ELECTION = 25_000;
+const ELECTION_MS = 25_000;
 /** An alert delay for problems that also trigger an event notification. The event has more details, so the delay lets it arrive first. */
-const AFTER_EVENT = 20_000;
+const AFTER_EVENT_MS = 20_000;
 /** An alert delay that allows for the reboot of a host. */
-const REBOOT = 150_000;
-const MINUTE = 60_000;
+const REBOOT_MS = 150_000;
+const MINUTE_MS = 60_000;
 
 export const OUTAGE_IDS: readonly string[] = ['no-quorum', 'etcd-unreachable', 'quorum-unknown'] satisfies ProblemId[];
+// The names of groups, for `causes`. A problem with `per` forms one group for each value, such as `service-missing/watcher`.
 const NO_WATCHER = '/service-missing/watcher';
 const NO_UPLOADER = '/service-missing/uploader';
 const UNCAPTURED = [...OUTAGE_IDS, 'not-captured'];
 
-const RULES: Readonly<Record<ProblemId, Row>> = {
-  split: { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION },
-  'no-quorum': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION },
-  'etcd-unreachable': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION },
-  'majority-elsewhere': { obscures: ['etcd', 'history'], delayMs: MINUTE },
-  'quorum-unknown': { obscures: ['etcd', 'history'], delayMs: ELECTION, causes: ['no-quorum', 'etcd-unreachable'] },
-  corrupt: { breaks: 'etcd', delayMs: ELECTION },
+const RULES: Readonly<Record<ProblemId, RuleWithOverrides>> = {
+  split: { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION_MS },
+  'no-quorum': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION_MS },
+  'etcd-unreachable': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION_MS },
+  'majority-elsewhere': { obscures: ['etcd', 'history'], delayMs: MINUTE_MS },
+  'quorum-unknown': { obscures: ['etcd', 'history'], delayMs: ELECTION_MS, causes: ['no-quorum', 'etcd-unreachable'] },
+  corrupt: { breaks: 'etcd', delayMs: ELECTION_MS },
   'refuses-writes': { breaks: 'etcd', delayMs: 0 },
-  'member-address': { delayMs: MINUTE },
-  'member-returned': { delayMs: MINUTE },
-  'member-joining': { delayMs: MINUTE },
-  'member-down': { extent: 'members', delayMs: REBOOT },
-  'almost-full': { breaks: 'etcd', delayMs: MINUTE },
-  'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE },
-  'member-removed': { delayMs: MINUTE },
-  'member-behind': { delayMs: REBOOT },
+  'member-address': { delayMs: MINUTE_MS },
+  'member-returned': { delayMs: MINUTE_MS },
+  'member-joining': { delayMs: MINUTE_MS },
+  'member-down': { extent: 'members', delayMs: REBOOT_MS },
+  'almost-full': { breaks: 'etcd', delayMs: MINUTE_MS },
+  'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE_MS },
+  'member-removed': { delayMs: MINUTE_MS },
+  'member-behind': { delayMs: REBOOT_MS },
   // The alert is delayed for longer than a normal recovery takes.
-  'recovery-unfinished': { delayMs: 10 * MINUTE },
+  'recovery-unfinished': { delayMs: 10 * MINUTE_MS },
 
   // Until a user accepts the data loss, a restore refuses to treat the newest backup as the cluster's state.
-  'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT },
-  'cluster-replaced': { obscures: ['history'], delayMs: AFTER_EVENT },
-  deletion: { per: 'id', delayMs: AFTER_EVENT },
-  'more-deletions': { delayMs: MINUTE },
+  'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT_MS },
+  'cluster-replaced': { obscures: ['history'], delayMs: AFTER_EVENT_MS },
+  deletion: { per: 'id', delayMs: AFTER_EVENT_MS },
+  'more-deletions': { delayMs: MINUTE_MS },
 
   'no-daemon': { delayMs: 45_000 },
-  'daemon-changing': { delayMs: MINUTE },
+  'daemon-changing': { delayMs: MINUTE_MS },
   // After an outage of all hosts, the record of every standby daemon has expired. The delay gives the standbys time to boot, in any order.
-  'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
+  'standby-down': { per: 'host', delayMs: 2 * REBOOT_MS, causes: ['member-down'] },
   // The delay leaves time to copy new certificates or keys to one machine after another.
-  'machine-unable': { per: 'host', delayMs: MINUTE },
-  'repository-disputed': { obscures: ['history'], delayMs: ELECTION },
-  'nats-empty': { delayMs: MINUTE },
-  'nats-degraded': { per: 'node', delayMs: REBOOT - NATS_NODE_MS },
-  'service-missing': { per: 'service', delayMs: MINUTE },
-  'services-unknown': { delayMs: REBOOT },
-  'repository-gone': { breaks: 'chain', obscures: ['keys', 'records'], delayMs: ELECTION, group: 'storing' },
+  'machine-unable': { per: 'host', delayMs: MINUTE_MS },
+  'repository-disputed': { obscures: ['history'], delayMs: ELECTION_MS },
+  'nats-empty': { delayMs: MINUTE_MS },
+  // `judgeNodes` reports the problem only after `NATS_NODE_MS`, so the whole delay is that of a reboot.
+  'nats-degraded': { per: 'node', delayMs: REBOOT_MS - NATS_NODE_MS },
+  'service-missing': { per: 'service', delayMs: MINUTE_MS },
+  'services-unknown': { delayMs: REBOOT_MS },
+  'repository-gone': { breaks: 'chain', obscures: ['keys', 'records'], delayMs: ELECTION_MS, group: 'storing' },
   'not-captured': {
     breaks: 'history',
-    delayMs: MINUTE,
+    delayMs: MINUTE_MS,
     causes: [NO_WATCHER],
-    on: { store: { group: 'storing' }, access: { causes: [] }, rival: { delayMs: ELECTION } },
+    on: { store: { group: 'storing' }, access: { causes: [] }, rival: { delayMs: ELECTION_MS } },
   },
   'not-stored': {
     breaks: 'history',
-    delayMs: ELECTION,
+    delayMs: ELECTION_MS,
     group: 'storing',
     causes: [...UNCAPTURED, NO_UPLOADER, NO_WATCHER],
   },
@@ -124,65 +123,65 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'backup-fails': {
     explains: 'chain',
     obscures: ['history'],
-    delayMs: MINUTE,
+    delayMs: MINUTE_MS,
     group: 'storing',
-    on: { outage: { delayMs: 3 * MINUTE } },
+    on: { outage: { delayMs: 3 * MINUTE_MS } },
   },
   'task-fails': {
     per: 'task',
-    delayMs: MINUTE,
-    on: { outage: { delayMs: 10 * MINUTE }, store: { delayMs: 3 * MINUTE, causes: ['storing'] } },
+    delayMs: MINUTE_MS,
+    on: { outage: { delayMs: 10 * MINUTE_MS }, store: { delayMs: 3 * MINUTE_MS, causes: ['storing'] } },
   },
-  'no-answer': { obscures: ['history'], delayMs: MINUTE, causes: [NO_WATCHER] },
-  'mirror-differs': { per: 'mirror', delayMs: MINUTE },
-  'first-backup': { breaks: 'chain', delayMs: 4 * MINUTE, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
+  'no-answer': { obscures: ['history'], delayMs: MINUTE_MS, causes: [NO_WATCHER] },
+  'mirror-differs': { per: 'mirror', delayMs: MINUTE_MS },
+  'first-backup': { breaks: 'chain', delayMs: 4 * MINUTE_MS, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
 
   // The result of a repository scan is cached for a minute, so the alert fires only after two failed scans in a row.
   'store-unreadable': { obscures: ['chain', 'history', 'keys', 'records'], delayMs: 90_000, group: 'storing' },
-  'no-backup': { breaks: 'chain', delayMs: MINUTE },
-  damaged: { explains: 'chain', delayMs: MINUTE },
-  'newest-not-restorable': { breaks: 'chain', delayMs: MINUTE },
-  'other-cluster': { breaks: 'history', delayMs: MINUTE },
-  'key-wrong': { breaks: 'keys', delayMs: MINUTE },
-  'full-old': { delayMs: MINUTE },
-  'check-fails': { delayMs: MINUTE },
-  'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT },
-  'not-proven': { delayMs: MINUTE },
-  gap: { extent: 'after', delayMs: MINUTE },
+  'no-backup': { breaks: 'chain', delayMs: MINUTE_MS },
+  damaged: { explains: 'chain', delayMs: MINUTE_MS },
+  'newest-not-restorable': { breaks: 'chain', delayMs: MINUTE_MS },
+  'other-cluster': { breaks: 'history', delayMs: MINUTE_MS },
+  'key-wrong': { breaks: 'keys', delayMs: MINUTE_MS },
+  'full-old': { delayMs: MINUTE_MS },
+  'check-fails': { delayMs: MINUTE_MS },
+  'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT_MS },
+  'not-proven': { delayMs: MINUTE_MS },
+  gap: { extent: 'after', delayMs: MINUTE_MS },
   // The delay gives NTP time to correct a clock after a boot or a clock jump.
-  'clocks-differ': { delayMs: 10 * MINUTE },
+  'clocks-differ': { delayMs: 10 * MINUTE_MS },
   // After NTP has corrected a fast clock, the future dates soon become past dates. S3 accepts a clock error of at most 15 minutes.
-  'future-dates': { delayMs: 15 * MINUTE },
-  'check-warns': { delayMs: MINUTE },
+  'future-dates': { delayMs: 15 * MINUTE_MS },
+  'check-warns': { delayMs: MINUTE_MS },
 
-  'cluster-forgotten': { per: 'name', delayMs: MINUTE },
+  'cluster-forgotten': { per: 'name', delayMs: MINUTE_MS },
   'apply-failed': { extent: 'since', delayMs: 0 },
 
-  'invariant-broken': { per: 'invariant', delayMs: MINUTE, causes: [...UNCAPTURED, 'storing'] },
-  'recipients-changed': { breaks: 'keys', delayMs: 4 * MINUTE, causes: [...OUTAGE_IDS, 'storing', NO_UPLOADER] },
+  'invariant-broken': { per: 'invariant', delayMs: MINUTE_MS, causes: [...UNCAPTURED, 'storing'] },
+  'recipients-changed': { breaks: 'keys', delayMs: 4 * MINUTE_MS, causes: [...OUTAGE_IDS, 'storing', NO_UPLOADER] },
   'backups-lost': { per: 'what', extent: 'since', delayMs: 0 },
-  'record-missing': { breaks: 'records', delayMs: MINUTE, causes: ['storing'] },
+  'record-missing': { breaks: 'records', delayMs: MINUTE_MS, causes: ['storing'] },
   'alerts-undelivered': { per: 'channel', breaks: 'alerts', delayMs: 0, isFleetWide: true },
   'settings-weakened': { per: 'what', delayMs: 0 },
   // The delay leaves time to edit and restart the hosts one after another.
-  'standby-differs': { per: 'host', delayMs: 30 * MINUTE },
-  'restart-needed': { delayMs: 30 * MINUTE },
-  'recipients-differ': { per: 'host', delayMs: MINUTE },
+  'standby-differs': { per: 'host', delayMs: 30 * MINUTE_MS },
+  'restart-needed': { delayMs: 30 * MINUTE_MS },
+  'recipients-differ': { per: 'host', delayMs: MINUTE_MS },
 
   'changes-dropped': { per: 'host', delayMs: 0 },
   'nats-set-aside': { per: 'host', delayMs: 0 },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
-  'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE },
+  'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE_MS },
   // The alert is delayed, because a running defragmentation uses extra disk space only temporarily.
-  'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE },
+  'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE_MS },
 
-  'store-is-local': { delayMs: MINUTE },
-  'certificate-expires': { delayMs: MINUTE },
-  'tls-file-unreadable': { delayMs: MINUTE },
-  'copy-late': { per: 'destination', delayMs: MINUTE },
-  'mirror-silent': { per: 'mirror', delayMs: MINUTE },
-  'retention-stands': { delayMs: MINUTE },
-  'nothing-proven': { delayMs: MINUTE },
+  'store-is-local': { delayMs: MINUTE_MS },
+  'certificate-expires': { delayMs: MINUTE_MS },
+  'tls-file-unreadable': { delayMs: MINUTE_MS },
+  'copy-late': { per: 'destination', delayMs: MINUTE_MS },
+  'mirror-silent': { per: 'mirror', delayMs: MINUTE_MS },
+  'retention-stands': { delayMs: MINUTE_MS },
+  'nothing-proven': { delayMs: MINUTE_MS },
 };
 
 /**
@@ -210,6 +209,7 @@ export function failureClassOf({ facts }: HealthProblem): FailureClass | undefin
   if (failure === undefined) return undefined;
   const { code, of = '' } = failure;
   if (/^ETCD_(?:UNREACHABLE|TIMEOUT|NO_LEADER|NO_LOGIN)$/.test(code)) return 'outage';
+  // A failed copy may be the fault of its destination, so it does not count as a failure of the primary store.
   if (/^(?:STORE_|REPOSITORY_GONE)/.test(code) && !of.startsWith('copy')) return 'store';
   if (code === 'REPOSITORY_IN_USE') return 'rival';
   return /^(?:ETCD|BUS)_/.test(code) ? 'access' : 'other';

@@ -9,15 +9,15 @@ const CHECK_PAGE = 'monitoring.md#check-everything-check';
 const PROVE = ['verify', '--prove', '--newest', '--record'];
 
 /** A check of `etcd-ops check` that did not pass. This data is never sent to another process, so it can contain ready-made texts. */
-interface Probe {
+interface CheckFailure {
   /** The id of the check that did not pass, such as `etcd.quorum`. */
   check: string;
   message: LocalizedText;
   remedy: Remedy;
 }
 
-function probeKind(severity: 'critical' | 'warning') {
-  return problemKind<Probe>({
+function checkKind(severity: 'critical' | 'warning') {
+  return problemKind<CheckFailure>({
     severity,
     page: CHECK_PAGE,
     describe: ({ check, message, remedy }) => ({
@@ -65,6 +65,7 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
+  /** `isUnavailable` is set if the store refuses to return the file, which may be intact. */
   damaged: problemKind<{ count: number; key: string; reason: string; isUnavailable?: true }>({
     severity: 'critical',
     page: BROKEN_PAGE,
@@ -81,6 +82,7 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
+  /** `later` describes what was captured after `revision`. */
   'newest-not-restorable': problemKind<{ revision: number; later: string }>({
     severity: 'critical',
     page: BROKEN_PAGE,
@@ -145,7 +147,7 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  'check-fails': probeKind('critical'),
+  'check-fails': checkKind('critical'),
 
   /**
    * `damage` is set if the test restore failed because backup files are damaged. Damage has no problem id of its own, because alerts and
@@ -244,5 +246,5 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  'check-warns': probeKind('warning'),
+  'check-warns': checkKind('warning'),
 };

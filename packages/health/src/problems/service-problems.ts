@@ -4,7 +4,7 @@ import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@et
 import { generalTexts } from '@etcd-ops/texts/failures';
 import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
 
-const STILL_PAGE = 'monitoring.md#backups-stand-still';
+const STALLED_PAGE = 'monitoring.md#backups-stand-still';
 const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
 
 /** The consequence of each service being down. */
@@ -39,7 +39,7 @@ const TASKS: Readonly<Record<string, LocalizedText>> = {
 
 export type FailedTask = Failure & Pick<StandingFailure, 'of'> & Partial<Pick<StandingFailure, 'at' | 'attempts'>>;
 
-const CHECK = { en: 'To test etcd and the store:', zh: '检查 etcd 与存储：' };
+const CHECK_LEAD = { en: 'To test etcd and the store:', zh: '检查 etcd 与存储：' };
 const DETAILS = { en: 'See the last tasks and failures:', zh: '查看最近的任务与错误：' };
 const QUEUED = {
   en: `The changes are queued in NATS. The store may be slow, or there may be too few uploaders; check the logs of the uploader and the scheduler. ${DETAILS.en}`,
@@ -80,7 +80,7 @@ const STANDING_BY: ProblemTexts = {
     en: 'The standby becomes active automatically, but only while the backup store accepts writes and etcd responds.',
     zh: '备用守护进程会自动成为活动守护进程，前提是存储可以写入且 etcd 有响应。',
   },
-  lead: CHECK,
+  lead: CHECK_LEAD,
   command: ['check'],
 };
 const FLEET_SILENT: ProblemTexts = {
@@ -89,7 +89,7 @@ const FLEET_SILENT: ProblemTexts = {
     en: 'Otherwise, make sure that NATS and a restorer service are running.',
     zh: '否则请确认 NATS 与 restorer 正在运行。',
   }),
-  lead: CHECK,
+  lead: CHECK_LEAD,
   command: ['check'],
 };
 const STARTS_ITSELF: Omit<ProblemTexts, 'message'> = {
@@ -130,8 +130,8 @@ const UNATTENDED: ProblemTexts = {
     zh: '没有守护进程在写入该存储，新的变更可能没有备份。',
   },
 };
-/** The texts for cases other than a missing daemon on this host. */
-const SILENCES = {
+/** The texts of `no-daemon` for each value of its fact `state`. */
+const NO_DAEMON_STATES = {
   removed: REMOVED,
   'standing-by': STANDING_BY,
   starting: STARTING,
@@ -211,12 +211,13 @@ function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
   return {
     message: { en: `${subject.en}: ${cause.en}.`, zh: `${subject.zh}：${cause.zh}。` },
     advice: remedy,
-    lead: CHECK,
+    lead: CHECK_LEAD,
     command: ['check'],
   };
 }
 
 function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts {
+  // `of` is the kind of task, and for a copy also its destination after a dot or a space. The kind `host files` is not split.
   const [kind = '', destination] = failure.of.split(/[. ](?!files)/);
   const { en, zh } = TASKS[kind] ?? { en: `The task ${kind}`, zh: `${kind} 任务` };
   const name = destination === undefined ? '' : ` (${destination})`;
@@ -225,18 +226,19 @@ function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts 
 
 /** The problems of the daemon, or of the services of a fleet. */
 export const SERVICE_PROBLEMS = {
+  /** The facts choose the text: why NATS is `unreached` from here, the `last` active daemon, a special `state`, or a `failure`. */
   'no-daemon': problemKind<{
     failure?: Failure;
-    state?: keyof typeof SILENCES;
+    state?: keyof typeof NO_DAEMON_STATES;
     last?: LastDaemon;
     unreached?: Failure;
   }>({
     severity: 'critical',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: ({ failure, state, last, unreached }) => {
       if (unreached !== undefined) return describeUnreached(unreached);
       if (last !== undefined) return describeLastDaemon(last);
-      if (state !== undefined) return SILENCES[state];
+      if (state !== undefined) return NO_DAEMON_STATES[state];
       return failure === undefined ? NO_DAEMON : withCause(SERVICES_SILENT, failure);
     },
   }),
@@ -244,7 +246,7 @@ export const SERVICE_PROBLEMS = {
   /** `releasedBy` is the host whose daemon has just released the lease. Without it, the problem is about this host's daemon. */
   'daemon-changing': problemKind<{ releasedBy?: string }>({
     severity: 'warning',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: ({ releasedBy: host }) => ({
       message:
         host === undefined
@@ -362,7 +364,7 @@ export const SERVICE_PROBLEMS = {
 
   'service-missing': problemKind<{ service: string; isOfDaemon?: true }>({
     severity: 'critical',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: ({ service, isOfDaemon }) => {
       const { en, zh } = CONSEQUENCES[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
       return {
@@ -392,7 +394,7 @@ export const SERVICE_PROBLEMS = {
 
   'services-unknown': problemKind<{ services: string[]; unreached?: Failure }>({
     severity: 'warning',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: ({ services, unreached }) =>
       unreached !== undefined
         ? describeUnreached(unreached)
@@ -414,18 +416,18 @@ export const SERVICE_PROBLEMS = {
     state: 'backup-fails',
     page: 'monitoring.md#the-backups-are-gone',
     describe: ({ destination }) => {
-      const left =
+      const restorable =
         destination === undefined
           ? { en: 'nothing', zh: '无法' }
           : { en: `only the copy in ${destination}`, zh: `只能从副本 ${destination} ` };
       const { remedy } = generalTexts('REPOSITORY_GONE');
       return {
         message: {
-          en: `The backups have disappeared from their directory, so ${left.en} can be restored and no new backups are saved.`,
-          zh: `备份已从其目录中消失，因此${left.zh}恢复，也不会保存新的备份。`,
+          en: `The backups have disappeared from their directory, so ${restorable.en} can be restored and no new backups are saved.`,
+          zh: `备份已从其目录中消失，因此${restorable.zh}恢复，也不会保存新的备份。`,
         },
         advice: remedy,
-        lead: CHECK,
+        lead: CHECK_LEAD,
         command: ['check'],
       };
     },
@@ -455,7 +457,7 @@ export const SERVICE_PROBLEMS = {
   'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number; isQueued?: boolean }>({
     severity: 'critical',
     state: 'not-stored',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: ({ failure, limitMs, isQueued = false }) => {
       const late =
         limitMs === undefined
@@ -476,7 +478,7 @@ export const SERVICE_PROBLEMS = {
   'backup-fails': problemKind<{ failure: FailedTask }>({
     severity: 'critical',
     state: 'backup-fails',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: describeFailedTask,
   }),
 
@@ -490,7 +492,7 @@ export const SERVICE_PROBLEMS = {
         zh: '该集群的 watcher 没有报告，其当前状态未知。',
       },
       advice: NATS_DISK_ADVICE,
-      lead: CHECK,
+      lead: CHECK_LEAD,
       command: ['check'],
     }),
   }),
@@ -498,7 +500,7 @@ export const SERVICE_PROBLEMS = {
   'task-fails': problemKind<{ failure: FailedTask }>({
     severity: 'warning',
     state: 'task-fails',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: describeFailedTask,
   }),
 
@@ -521,7 +523,7 @@ export const SERVICE_PROBLEMS = {
   'first-backup': problemKind({
     severity: 'warning',
     state: 'first-backup',
-    page: STILL_PAGE,
+    page: STALLED_PAGE,
     describe: () => ({
       message: { en: 'The first full snapshot has not been uploaded yet.', zh: '首个全量备份尚未上传。' },
       advice: {

@@ -33,10 +33,7 @@ const recordSchema = z.object({
   members,
   /** The members that were left out. */
   absent: members,
-  /**
-   * The revision and timeline being restored. They are saved because `--time 10m` would select a later revision when the recovery is
-   * resumed.
-   */
+  /** The revision and timeline being restored. They are saved because `--time 10m` would select a later revision on a resume. */
   state: z.object({ timeline: z.int(), revision: z.int() }).optional(),
   /** The bumped revision at which the new cluster starts. */
   raisedTo: z.int().optional(),
@@ -57,20 +54,14 @@ const recordSchema = z.object({
    * data that the earlier recovery kept.
    */
   undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
-  /**
-   * The value of --store-as-of. It is kept out of `wish` (the flags that chose the state to restore), because version 0.6 resumes a
-   * recovery only if `wish` matches its own flags.
-   */
+  /** The value of --store-as-of. It is kept out of `wish`, because version 0.6 resumes only if `wish` matches its own flags. */
   storeAsOf: z.iso.datetime().optional(),
 });
 
 /** The last recovery that a host took part in. */
 export type HostRecord = z.infer<typeof recordSchema>;
 
-/**
- * Parses a host's recovery record.
- * @throws EtcdOpsError HOST_FAILED, because a recovery whose state is unknown must not be overwritten by a new one.
- */
+/** Parses a host's recovery record. An unreadable one throws HOST_FAILED, so that a new recovery does not overwrite it. */
 export function parseRecord(text: string, host: string): HostRecord {
   try {
     return recordSchema.parse(JSON.parse(text));

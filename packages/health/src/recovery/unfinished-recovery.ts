@@ -6,10 +6,7 @@ import { OUTAGE_IDS } from '../problems/problem-rules.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 import type { RecoveryFacts } from '../problems/recovery-problems.ts';
 
-/**
- * Describes an unfinished `etcd-ops recover --ssh` from the progress record that it keeps on each host. Which services are stopped is
- * inferred from the recorded step.
- */
+/** Describes an unfinished `etcd-ops recover --ssh` from its progress record. The stopped services are inferred from the step. */
 export function recoveryFactsOf(record: HostRecord): RecoveryFacts {
   const { step, ssh = [] } = record;
   const hostFlags = ssh.length === 0 ? [] : ['--ssh', ssh.join(',')];
@@ -18,6 +15,7 @@ export function recoveryFactsOf(record: HostRecord): RecoveryFacts {
 
 function stoppedAt({ action, step }: HostRecord): RecoveryFacts['stopped'] {
   if (['stop-etcd', 'swap', 'put-back', 'start-etcd'].includes(step)) return 'etcd';
+  // `recover quorum` begins when etcd is already down. The other actions leave it running during these steps.
   if (['read-disks', 'build', 'prepare'].includes(step)) return action === 'quorum' ? 'etcd' : 'nothing';
   if (step === 'await-members') return 'starting';
   return step.endsWith('-kubernetes') ? 'kubernetes' : 'nothing';
@@ -36,11 +34,13 @@ export async function readHostRecovery(
   const record = await readFile(root + RECORD_FILE, 'utf8')
     .then((text) => parseRecord(text, ''))
     .catch(() => undefined);
+  // A record of version 0.5 names no cluster, and applies to any.
   if (record === undefined || record.step === 'done' || (record.cluster ?? cluster) !== cluster) return undefined;
   const facts = recoveryFactsOf(record);
   const stopped = observeStopped(record) ?? facts.stopped;
   if (stopped === 'etcd' || stopped === 'kubernetes') return { ...facts, stopped };
   if (!isRecent(record, nowMs)) return undefined;
+  // Nothing is kept stopped, but etcd may still be starting.
   return { ...facts, stopped: ['start-etcd', 'await-members'].includes(record.step) ? 'starting' : 'nothing' };
 }
 

@@ -14,19 +14,17 @@ export const MESSAGE_LENGTH_MAX = 400;
 /** The maximum number of open alarms that a report lists. Further alarms are only counted. */
 const ALARMS_MAX = 5;
 
-/**
- * Extracts a cluster's health report from the response to an `etcdops.status` request.
- * @param pins The ids of the pins in the cluster's repository, if the repository was read.
- */
+/** Extracts a cluster's report from the response to `etcdops.status`. `pins` has the IDs of the pins, if the repository was read. */
 export function reportFromStatus(
   status: StatusAnswer['clusters'][number],
   { pins, nowMs }: { pins: readonly string[] | undefined; nowMs: number },
 ): ClusterReport {
   const { cluster, owner, startedAt, position, last, mirrors, unableMachines, failures = [] } = status;
-  // Earlier versions of the restorer service report the position up to which changes are uploaded, but no schedules.
+  // Earlier versions of the restorer service send `position` instead of `durable`, and no schedules. Deltas then count as enabled.
   const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
   const open = alarmsNotUndone(status.deletions?.alarms ?? [], nowMs);
+  // An alarm whose pin is known to be gone was cleared with `unpin`.
   const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
   const report = buildReport({ cluster, owner, startedAt, durable, last, mirrors, deletions, schedules, failures });
   return { ...report, ...(unableMachines && { unableMachines }) };
@@ -101,7 +99,9 @@ export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['
   const counts = { keys, ...(keysBefore === undefined ? {} : { keysBefore }) };
   return {
     open: open.length,
+    // A sum of small deletions has no ID with which it could be undeleted.
     newest: { ...(isSum ? {} : { id }), at, what, name, ...counts, timeline, revision, ...deletionDetails },
+    // The most severe alarms are listed.
     alarms: open.toSorted((left, right) => (right.weight ?? 1) - (left.weight ?? 1)).slice(0, ALARMS_MAX),
   };
 }
@@ -113,6 +113,7 @@ export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): Clus
   return {
     at: finishedAt,
     ok,
+    // A failed task keeps the `tick` of the last successful one.
     ...(ok || tick === undefined ? {} : { tick }),
     ...(bytes === undefined ? {} : { bytes }),
     ...(revision === undefined ? {} : { revision }),
@@ -134,13 +135,14 @@ export function lastProof(
   newestFull: LastDone | undefined,
   timeline: number | undefined,
 ): ClusterReport['proven'] {
-  const restoredAtRevision = readSummary('full', newestFull?.summary).origins?.at(-1)?.startsAt ?? 0;
-  const { proofs: all = [] } = readSummary('verify', done?.summary);
-  const isOfCurrentHistory = ({ full = '', to = Infinity }: (typeof all)[number]): boolean => {
+  const restoredRevision = readSummary('full', newestFull?.summary).origins?.at(-1)?.startsAt ?? 0;
+  const { proofs: allProofs = [] } = readSummary('verify', done?.summary);
+  // A result is current if it reaches the revision at which the cluster was last restored, and is not from another timeline.
+  const isOfCurrentHistory = ({ full = '', to = Infinity }: (typeof allProofs)[number]): boolean => {
     const parsed = parseObjectKey(full);
-    return to >= restoredAtRevision && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
+    return to >= restoredRevision && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
   };
-  const proofs = all.filter((proof) => proof.verdict === 'failed' || isOfCurrentHistory(proof));
+  const proofs = allProofs.filter((proof) => proof.verdict === 'failed' || isOfCurrentHistory(proof));
   const chosenProof = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || chosenProof === undefined) return undefined;
   const { verdict = 'open', problem } = chosenProof;
@@ -159,10 +161,7 @@ export function lastProof(
   };
 }
 
-/**
- * Returns the test restore to show. That is the daemon's most recent one, unless another host has recorded a newer or more conclusive
- * result.
- */
+/** Returns the test restore to show: the daemon's most recent one, unless another host has recorded a newer or more conclusive one. */
 export function newestProof({ proven: own, repository }: ClusterReport): ClusterReport['proven'] {
   const recorded = repository?.proven;
   if (own === undefined || recorded === undefined) return own ?? recorded;

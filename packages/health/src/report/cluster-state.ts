@@ -7,10 +7,7 @@ import { kindOf, type HealthProblem } from '../problems/problem.ts';
 export interface StateOfCluster {
   state: ClusterState;
   since?: string | undefined;
-  /**
-   * Two numbers whose meaning depends on the problem: working members and all voters, remaining keys and previous keys, or used bytes and
-   * the quota.
-   */
+  /** Working members and all voters, remaining keys and previous keys, or used bytes and the quota, depending on the problem. */
   counts?: [number, number] | undefined;
   failure?: StandingFailure | undefined;
 }
@@ -28,6 +25,7 @@ export function clusterState(
   nowMs: number,
 ): StateOfCluster {
   const { repository, ...reportWithoutRepository } = report;
+  // Judge the report again without the repository, and keep only the problems that the caller has too.
   const serviceProblems =
     repository === undefined || allProblems.length === 0
       ? allProblems
@@ -47,6 +45,7 @@ export function clusterState(
   return { state: 'fine' };
 }
 
+/** Returns the task whose failure belongs to a problem, in the form of the failure's field `of`. */
 function failedTask(problem: HealthProblem): string | undefined {
   switch (problem.id) {
     case 'etcd-unreachable':

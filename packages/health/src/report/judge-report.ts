@@ -61,14 +61,12 @@ function lacksFull(report: ClusterReport): boolean {
   return repository.problems.some(({ id }) => id === 'no-backup') && !hasFullSinceReading(report);
 }
 
-/**
- * Returns the time up to which all changes are uploaded. If there is no backlog, that is the time at which etcd was last polled, even if
- * the last change was long ago.
- */
+/** Returns the time up to which all changes are uploaded. Without a backlog, that is when etcd was last polled, even if it is idle. */
 export function restorableMs(report: ClusterReport): number | undefined {
   return lacksFull(report) ? undefined : storedUntilMs(report, restorableState(report));
 }
 
+/** Returns the time up to which the position `durable` covers all changes. Without a position, the last full snapshot counts. */
 function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
   if (durable === undefined) {
     const { ok = false, at, tick } = last['full'] ?? {};
@@ -78,6 +76,7 @@ function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport[
     return storedAt === undefined ? undefined : Date.parse(storedAt);
   }
   const times = [durable.at];
+  // A position also covers every later time at which etcd was seen to be still at that revision.
   if (capture?.revision !== undefined && capture.timeline === durable.timeline) {
     const seenAt = capture.watching ? capture.at : capture.etcd?.at;
     if (seenAt !== undefined && durable.revision >= (capture.headRevision ?? capture.revision)) times.push(seenAt);
@@ -86,10 +85,7 @@ function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport[
   return Math.max(...times.map((time) => Date.parse(time)));
 }
 
-/**
- * Returns whether etcd's changes currently reach NATS, where they survive an outage of the store. Returns undefined if the watcher has not
- * reported recently.
- */
+/** Returns whether etcd's changes reach NATS, where they survive an outage of the store, or undefined without a recent report. */
 export function isCapturing({ capture, schedules }: ClusterReport, nowMs: number): boolean | undefined {
   if (schedules.deltaPeriodMs === 0) return false;
   if (capture === undefined || nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return undefined;
@@ -100,6 +96,7 @@ function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, schedules, watcher, startedAt, failures } = report;
   // If deltas are disabled, no watcher captures changes.
   if (schedules.deltaPeriodMs === 0) return [];
+  // A watcher that has taken the cluster, or has only just started, may not have reported yet.
   if (capture === undefined) return (watcher ?? startedAt) === undefined ? [{ id: 'not-captured', facts: {} }] : [];
   if (nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return [{ id: 'no-answer', since: capture.at, facts: {} }];
   const failure = failures.find(({ of }) => of === 'capture');
@@ -108,10 +105,11 @@ function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [{ id: 'not-captured', since: capture.failingSince ?? failure.at, facts: { failure } }];
 }
 
+/** Returns at most one problem of the uploads: a missing repository, a late upload, a failed task, or a pending first backup. */
 function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, last, schedules, failures, repository } = report;
-  const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
-  const goneSince = capture?.repositoryGoneSince ?? refusedAt;
+  const goneFailureAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
+  const goneSince = capture?.repositoryGoneSince ?? goneFailureAt;
   if (goneSince !== undefined) {
     const [copy] = report.destinations ?? [];
     return [{ id: 'repository-gone', since: goneSince, facts: copy === undefined ? {} : { destination: copy.name } }];
@@ -132,6 +130,7 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
     // A new watcher cannot know whether etcd has been idle since the last upload, so the limit counts from its start. A failed upload gets
     // no such allowance.
     const startedMs = failure === undefined && report.startedAt !== undefined ? Date.parse(report.startedAt) : 0;
+    // The upload is late if either the uploaded state or the captured state is older than the limit.
     if (nowMs - Math.min(Math.max(storedMs, startedMs), capturedMs) > unstoredLimitMs(schedules.deltaPeriodMs)) {
       return [{ id: 'not-stored', since: new Date(Math.min(storedMs, capturedMs)).toISOString(), facts }];
     }
@@ -140,6 +139,7 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   return last['full'] === undefined && lacksFull(report) ? [{ id: 'first-backup', facts: {} }] : [];
 }
 
+/** Returns how old the newest uploaded state may be before it is reported. */
 export function unstoredLimitMs(deltaPeriodMs: number): number {
   return UNSTORED_MS + 3 * deltaPeriodMs;
 }
@@ -159,6 +159,7 @@ function explainDelay({ store, storeOutage, capture, durable }: ClusterReport): 
     };
   }
   const { watching = false, revision = 0, lagMs = 0 } = capture ?? {};
+  // The changes are known to be queued if the capture is up to date and ahead of the upload.
   return watching && lagMs < CAPTURE_LAG_MS && revision > (durable?.revision ?? Infinity) ? { isQueued: true } : {};
 }
 
@@ -181,15 +182,15 @@ function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterRe
   return due !== undefined && nowMs - due > FULL_LATE_MS;
 }
 
-/**
- * Reports failed tasks other than captures and backups. A failed restore is not reported, because it has changed neither the cluster nor
- * the backups.
- */
+/** Reports failed tasks other than captures and backups. A failed restore is omitted, because it changes neither etcd nor backups. */
 function judgeOtherTasks({ failures }: ClusterReport): HealthProblem[] {
   const isOther = ({ of }: StandingFailure): boolean => !['capture', 'restore', ...BACKUP_KINDS].includes(of);
-  return failures
-    .filter((failure, index) => isOther(failure) && failures.findIndex(({ of }) => of === failure.of) === index)
-    .map(failedTaskProblem);
+  return (
+    failures
+      // Only the first failure of each task is reported.
+      .filter((failure, index) => isOther(failure) && failures.findIndex(({ of }) => of === failure.of) === index)
+      .map(failedTaskProblem)
+  );
 }
 
 function judgeDeletions({ deletions }: ClusterReport): HealthProblem[] {

@@ -36,6 +36,7 @@ export function expiresSoon(endMs: number, nowMs: number): boolean {
 
 /** Reports that expired backups are not being deleted: either a job is still reading them, or garbage collection has not run. */
 function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
+  // A failed garbage collection is reported as a failed task instead.
   if (report.failures.some(({ of }) => of === 'gc')) return [];
   const { at, blocked } = report.last['gc'] ?? {};
   if (blocked !== undefined) {
@@ -46,14 +47,12 @@ function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
       return [{ id: 'retention-stands', since: blocked.since, facts: { reader: blocked.by } }];
     }
   }
+  // Garbage collection has work once a full snapshot was uploaded after its last run. It is late after three periods and a margin.
   const since = lateSince(report, firstFullAfter(report, at), nowMs - UNCOLLECTED_MS - 3 * report.schedules.gcPeriodMs);
   return since === undefined ? [] : [{ id: 'retention-stands', since, facts: {} }];
 }
 
-/**
- * Reports the secondary stores to which copying is overdue. A store with a recorded copy failure is skipped, because that failure is
- * reported instead.
- */
+/** Reports the secondary stores to which copying is overdue. A store with a recorded copy failure is left to that failure. */
 function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { destinations = [], failures } = report;
   return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
@@ -79,22 +78,21 @@ function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: 
   const full = last['full'];
   if (full?.ok !== true || msOf(full.at) <= msOf(time)) return Infinity;
   const schedule = parseSchedule(schedules.full, schedules.timezone);
+  // The snapshot of the first tick after `time` is finished by the second tick at the latest.
   const tick = schedule.next(msOf(time ?? watchedSince ?? full.at));
   return Math.min(msOf(full.at), (tick && schedule.next(tick)) ?? Infinity);
 }
 
-/**
- * Estimates when the first delta after `time` was uploaded, assuming that etcd has had steady writes since it was last idle. Returns
- * Infinity if there is no such delta.
- */
+/** Estimates when the first delta after `time` was uploaded, assuming steady writes since etcd was last idle, or returns Infinity. */
 function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
-  // A delta that contains only lease records and no rows means that etcd is still idle.
+  // A delta that has only lease records, and no rows, means that etcd is still idle. No earlier delta is assumed then.
   if (delta.plainBytes === 0) return msOf(delta.at);
   return Math.min(msOf(delta.at), Math.max(msOf(time), msOf(capture.idle?.until)) + schedules.deltaPeriodMs);
 }
 
+/** Converts a time to milliseconds. A missing time is 0, so that it is before all others. */
 function msOf(time: string | undefined): number {
   return time === undefined ? 0 : Date.parse(time);
 }

@@ -32,6 +32,7 @@ export function withStoreOutages(reports: readonly ClusterReport[]): ClusterRepo
 
 function findOutage(reports: readonly ClusterReport[]): StandingFailure | undefined {
   const lastBackups = reports.flatMap(({ last }) => [last['full'], last['delta']]);
+  // Only a task that has uploaded bytes shows that the server works.
   const lastUploadMs = Math.max(0, ...lastBackups.map((done) => (done?.ok && done.bytes ? Date.parse(done.at) : 0)));
   return reports
     .flatMap(({ failures }) => failures)
