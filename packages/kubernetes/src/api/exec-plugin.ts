@@ -7,10 +7,7 @@ import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
 const OUTPUT_BYTES_MAX = 1024 * 1024;
 const STDERR_SHOWN_MAX = 500;
-/**
- * The timeout of a credential plugin in a non-interactive process, where the plugin could otherwise wait for a login forever. Interactive
- * runs have no timeout.
- */
+/** The timeout of a credential plugin in a non-interactive process, where it could otherwise wait for a login forever. */
 const UNATTENDED_MS_MAX = 60_000;
 /** The name of the kubeconfig cluster extension whose contents are passed to the plugin. */
 const EXTENSION = 'client.authentication.k8s.io/exec';
@@ -54,8 +51,10 @@ export class ExecPlugin {
 
   /** @throws EtcdOpsError KUBERNETES_FAILED, CANCELLED. */
   async credential(): Promise<PluginCredential> {
+    // A credential without an expiry date never expires, because a comparison with NaN is false.
     const hasExpired = Date.parse(this.#cached?.expirationTimestamp ?? '') <= Date.now();
     if (this.#cached !== undefined && !hasExpired) return this.#cached;
+    // Concurrent requests share one run of the plugin.
     this.#running ??= this.#run().finally(() => (this.#running = undefined));
     return (this.#cached = await this.#running);
   }
@@ -75,7 +74,7 @@ export class ExecPlugin {
       });
     }
     const spec = { interactive, cluster: provideClusterInfo ? await clusterInfo(this.#cluster) : undefined };
-    const output = await this.#output(JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }), interactive);
+    const output = await this.#spawnPlugin(JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }), interactive);
     const status = outputSchema.safeParse(tryParseJson(output)).data?.status;
     if (status?.token || (status?.clientCertificateData && status.clientKeyData)) return status;
     throw this.#failure({
@@ -84,7 +83,8 @@ export class ExecPlugin {
     });
   }
 
-  async #output(info: string, interactive: boolean): Promise<string> {
+  /** Starts the plugin with `info` in KUBERNETES_EXEC_INFO, and returns its standard output. */
+  async #spawnPlugin(info: string, interactive: boolean): Promise<string> {
     const { command, args, env, installHint = '' } = this.#exec;
     const { isAttended, environment, signal } = this.#options;
     const pluginEnvironment = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
@@ -126,6 +126,7 @@ export class ExecPlugin {
   }
 }
 
+/** Returns the cluster's settings in the form that a plugin with `provideClusterInfo` expects. */
 async function clusterInfo(cluster: KubeContext['cluster']): Promise<object> {
   const file = cluster['certificate-authority'];
   return {

@@ -19,7 +19,7 @@ export class KubeUser {
     this.#plugin = user.exec && otherCredential === undefined ? new ExecPlugin(user.exec, cluster, options) : undefined;
   }
 
-  /** @throws EtcdOpsError CONFIG_INVALID, KUBERNETES_FAILED, CANCELLED. */
+  /** Adds the user's client certificate, token and impersonation headers to the options of a request. */
   async authorize(options: RequestOptions): Promise<void> {
     const credential = await this.#plugin?.credential();
     const { clientCertificateData: cert, clientKeyData: key } = credential ?? {};
@@ -53,26 +53,23 @@ export class KubeUser {
     }
   }
 
-  /**
-   * Returns the impersonation headers, with a separate header for each group and extra value. Source: "User impersonation" in Kubernetes'
-   * "Authenticating" page.
-   */
+  /** Returns one header for each group and extra value. Source: "User impersonation" in Kubernetes' "Authenticating" page. */
   #impersonation(): OutgoingHttpHeaders {
     const { as, 'as-uid': uid, 'as-groups': groups, 'as-user-extra': extra } = this.#user;
     if (as === undefined) return {};
     const extras = Object.entries(extra ?? {}).map(
       ([name, values]) => [`Impersonate-Extra-${encodeURIComponent(name)}`, values] as const,
     );
-    const all = [
+    const headers = [
       ['Impersonate-User', [as]],
       ['Impersonate-Uid', uid === undefined ? [] : [uid]],
       ['Impersonate-Group', groups],
       ...extras,
     ] as const;
     // Node.js sends each character of a header as one byte, so UTF-8 text must be converted to latin1 first.
-    const utf8 = (value: string): string => Buffer.from(value).toString('latin1');
+    const asHeaderValue = (value: string): string => Buffer.from(value).toString('latin1');
     return Object.fromEntries(
-      all.filter(([, values]) => values.length > 0).map(([name, values]) => [name, values.map(utf8)]),
+      headers.filter(([, values]) => values.length > 0).map(([name, values]) => [name, values.map(asHeaderValue)]),
     );
   }
 }

@@ -90,21 +90,20 @@ export function invalidKubeconfig(
   });
 }
 
-/**
- * Chooses a context, by default the current one. Like kubectl, it checks only the entries that this context uses.
- * @throws EtcdOpsError CONFIG_INVALID
- */
+/** Chooses a context, by default the current one. Like kubectl, it checks only the entries that it uses, and throws CONFIG_INVALID. */
 export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined): KubeContext {
-  const all = parseOrThrow(file, fileSchema, file.content ?? {}, []);
-  const name = wanted ?? all['current-context'];
-  if (name === undefined || !all.contexts.some((one) => one.name === name)) throw noContext(file, name, all.contexts);
+  const config = parseOrThrow(file, fileSchema, file.content ?? {}, []);
+  const name = wanted ?? config['current-context'];
+  if (name === undefined || !config.contexts.some((one) => one.name === name))
+    throw noContext(file, name, config.contexts);
   const readEntry = <Schema extends z.ZodType>(
     kind: 'context' | 'cluster' | 'user',
     named: string | undefined,
     schema: Schema,
   ): z.output<Schema> => {
-    const list = all[`${kind}s`];
+    const list = config[`${kind}s`];
     const index = list.findIndex((one) => one.name === named);
+    // A context may name no user or cluster. That entry is then parsed as empty.
     if (index !== -1 || named === undefined) {
       return parseOrThrow(file, schema, list[index]?.[kind] ?? {}, [`${kind}s`, index, kind]);
     }
@@ -116,7 +115,7 @@ export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined
   const context = readEntry('context', name, contextSchema);
   const cluster = readEntry('cluster', context.cluster, clusterSchema);
   const user = readEntry('user', context.user, userSchema);
-  const server = serverOf(cluster, user);
+  const server = serverUrl(cluster, user);
   if (server === undefined) {
     throw invalidKubeconfig(file, {
       en: `the cluster of the context "${name}" has no server with an http or https URL`,
@@ -163,11 +162,8 @@ function noContext(
   );
 }
 
-/**
- * Returns the URL of the API server. An address without a scheme means https if any TLS option is set, as in `DefaultServerUrlFor` in
- * client-go.
- */
-function serverOf(cluster: z.output<typeof clusterSchema>, user: KubeContext['user']): string | undefined {
+/** Returns the API server's URL. Without a scheme, it is https if any TLS option is set, as in client-go's `DefaultServerUrlFor`. */
+function serverUrl(cluster: z.output<typeof clusterSchema>, user: KubeContext['user']): string | undefined {
   const { server } = cluster;
   if (server === undefined) return undefined;
   const authority = cluster['certificate-authority'] ?? cluster['certificate-authority-data'];

@@ -73,10 +73,7 @@ export class KubernetesApi implements Disposable {
     this.#agent = isPlain(server) ? new PlainAgent(options) : new Agent(options);
   }
 
-  /**
-   * Connects with KUBECONFIG, the user's kubeconfig or the pod's service account.
-   * @throws EtcdOpsError CONFIG_INVALID if none is available.
-   */
+  /** Connects with KUBECONFIG, the user's kubeconfig or the pod's service account. Throws CONFIG_INVALID if none is available. */
   static async connect(): Promise<KubernetesApi> {
     const library = await import('./client-library.ts');
     const config = new library.KubeConfig();
@@ -124,7 +121,7 @@ export class KubernetesApi implements Disposable {
 
   /** Returns undefined when there is no such object. */
   async get<T>(path: string): Promise<T | undefined> {
-    return await this.#send<T>('GET', path).catch(unlessMissing);
+    return await this.#send<T>('GET', path).catch(ignoreNotFound);
   }
 
   async list<T>(path: string): Promise<T[]> {
@@ -153,14 +150,15 @@ export class KubernetesApi implements Disposable {
 
   /** Deletes an object and its dependents. A missing object is not an error. The call fails with 409 unless the preconditions hold. */
   async delete(path: string, preconditions?: { uid: string; resourceVersion: string }): Promise<void> {
-    await this.#send('DELETE', path, { propagationPolicy: 'Background', preconditions }).catch(unlessMissing);
+    await this.#send('DELETE', path, { propagationPolicy: 'Background', preconditions }).catch(ignoreNotFound);
   }
 
   /** Returns an informer for a collection; it is not started. */
   informer<T extends KubernetesObject>(path: string): ListWatch<T> {
     const { ListWatch, Watch } = this.#library;
     const list = () => this.#send<KubernetesListObject<T>>('GET', path);
-    return new ListWatch<T>(path, new Watch(this.#config), list, false);
+    const autoStart = false;
+    return new ListWatch<T>(path, new Watch(this.#config), list, autoStart);
   }
 
   [Symbol.dispose](): void {
@@ -169,12 +167,13 @@ export class KubernetesApi implements Disposable {
 
   async #send<T>(method: string, path: string, body?: object, type = 'application/json'): Promise<T> {
     const content = body === undefined ? '' : JSON.stringify(body, exactNumbers);
-    let answer = await this.#ask({ method, path, type, content });
+    let answer = await this.#sendOnce({ method, path, type, content });
+    // Only a client from `open` has a session, and so retries.
     for (let retries = 0; this.#session !== undefined && retries < RETRIES_MAX; retries++) {
-      const waitMs = askedWaitMs(answer);
+      const waitMs = retryDelayMs(answer);
       if (waitMs === undefined) break;
       await systemClock.sleep(waitMs, this.#session.signal);
-      answer = await this.#ask({ method, path, type, content });
+      answer = await this.#sendOnce({ method, path, type, content });
     }
     if (answer.status === 401) this.#session?.user.refused();
     const parsed = tryParseJson(answer.text) as { message?: string } | undefined;
@@ -182,7 +181,12 @@ export class KubernetesApi implements Disposable {
     throw new KubernetesError(answer.status, parsed?.message ?? `The API server answered with status ${answer.status}`);
   }
 
-  async #ask({ method, path, type, content }: Record<'method' | 'path' | 'type' | 'content', string>): Promise<Answer> {
+  async #sendOnce({
+    method,
+    path,
+    type,
+    content,
+  }: Record<'method' | 'path' | 'type' | 'content', string>): Promise<Answer> {
     const { server, proxyUrl = '' } = this.#config.getCurrentCluster()!;
     const options: RequestOptions = { method, headers: { 'content-type': type, 'user-agent': FIELD_MANAGER } };
     try {
@@ -221,11 +225,8 @@ function isPlain(url: string): boolean {
   return url.startsWith('http:');
 }
 
-/**
- * Returns how long to wait before a retry, or undefined if the server did not request a retry. A 429 response from a gateway may have no
- * Retry-After header.
- */
-function askedWaitMs({ status, retryAfter = '' }: Answer): number | undefined {
+/** Returns the wait before a retry, or undefined if the server requested none. A 429 from a gateway may have no Retry-After header. */
+function retryDelayMs({ status, retryAfter = '' }: Answer): number | undefined {
   const askedMs = /^\d+$/.test(retryAfter) ? Math.min(Number(retryAfter) * 1000, RETRY_AFTER_MS_MAX) : undefined;
   if (status === 429) return askedMs ?? 1000;
   return status >= 500 ? askedMs : undefined;
@@ -248,7 +249,7 @@ function exchange(url: string, options: RequestOptions, content: string): Promis
   });
 }
 
-function unlessMissing(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (isKubernetesError(error, 404)) return undefined;
   throw error;
 }

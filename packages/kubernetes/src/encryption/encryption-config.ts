@@ -4,10 +4,7 @@ import { decryptValue, encryptValue, type EncryptionKey } from './ciphers.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import { resourceNamed } from '../objects/resources.ts';
 
-/**
- * How a value is stored: encrypted with a local key, `plain` (the `identity` provider), or encrypted by a `kms` plugin, which only the API
- * server can call.
- */
+/** How a value is stored: with a local key, `plain` (the `identity` provider), or by a `kms` plugin that only the API server calls. */
 export type Transformer = EncryptionKey | 'plain' | 'kms';
 
 /** An entry of `resources` in an EncryptionConfiguration, with one transformer for each key. The first transformer is used for writing. */
@@ -42,7 +39,9 @@ export class EncryptionConfig {
     for (const [index, rules] of files.entries()) {
       for (const { resources, transformers } of rules) {
         const [writer = 'plain'] = transformers.map((one) => this.#intern(one));
+        // `#intern` has registered the keys for decryption. Only the first file chooses how to write, and its first matching rule wins.
         if (index > 0) continue;
+        // A resource without a group belongs to the core group, whose name is empty.
         const names = resources.map((name) => (name.includes('.') ? name : `${name}.`));
         for (const name of names) if (!this.#writers.has(name)) this.#writers.set(name, writer);
       }
@@ -63,6 +62,7 @@ export class EncryptionConfig {
 
   /** Returns how new objects of a kind are stored. Source: transformerFromOverrides in k8s.io/apiserver, encryptionconfig/config.go. */
   writerOf({ plural, group, kind }: Pick<ObjectLocation, 'plural' | 'group' | 'kind'>): Transformer {
+    // A built-in resource, which has a `kind`, may belong to several groups. The most specific name is tried first.
     const groups = (kind === undefined ? undefined : resourceNamed(plural)?.groups) ?? [group];
     const names = [...groups.map((one) => `${plural}.${one}`), ...groups.map((one) => `*.${one}`), '*.*'];
     return names.map((name) => this.#writers.get(name)).find((writer) => writer !== undefined) ?? 'plain';

@@ -35,6 +35,7 @@ const providerSchema = z
     kms: z.unknown().optional(),
     identity: z.unknown().optional(),
   })
+  // Each provider entry must set exactly one of these fields.
   .refine((provider) => Object.values(provider).filter((one) => one !== undefined && one !== null).length === 1);
 
 const configSchema = z.object({
@@ -51,7 +52,7 @@ export function readEncryptionRules(document: unknown): EncryptionRule[] | Rules
   if (parsed.success) {
     return parsed.data.resources.map(({ resources, providers }) => ({
       resources,
-      transformers: providers.flatMap(transformersOf),
+      transformers: providers.flatMap(toTransformers),
     }));
   }
   const { path } = parsed.error.issues[0]!;
@@ -59,8 +60,9 @@ export function readEncryptionRules(document: unknown): EncryptionRule[] | Rules
   return { fault: path.at(-1) === 'secret' ? 'secret' : 'field', path };
 }
 
-function transformersOf(given: z.infer<typeof providerSchema>): Transformer[] {
+function toTransformers(given: z.infer<typeof providerSchema>): Transformer[] {
   const keys = PROVIDERS.flatMap((provider) => given[provider]?.keys.map((key) => ({ provider, ...key })) ?? []);
   if (keys.length > 0) return keys;
+  // A `kms` field that is null counts as absent.
   return [(given.kms ?? undefined) === undefined ? 'plain' : 'kms'];
 }

@@ -13,10 +13,7 @@ const POD_GRACE_SECONDS = 30;
 const NAMESPACE_STATUS = 3;
 const PHASE = 1;
 
-/**
- * Lists what delays an object's deletion: its finalizers, and `kubelet` for a running pod. If the list is empty, the key is deleted
- * immediately.
- */
+/** Lists what delays an object's deletion: its finalizers, and `kubelet` for a running pod. Without any, the key is deleted at once. */
 export function awaitedBy(object: JsonObject, kind: string | undefined): string[] {
   const finalizers = listIn(fieldAt(object, 'metadata', 'finalizers')).map(textIn);
   if (kind === 'Namespace') return [...listIn(fieldAt(object, 'spec', 'finalizers')).map(textIn), ...finalizers];
@@ -32,6 +29,7 @@ export function beginDeletion(value: Uint8Array, kind: string | undefined, nowMs
   const stored = readStoredObject(value);
   if (!('object' in stored)) throw new TypeError('only a readable object can be marked for deletion');
   const { object } = stored;
+  // `metadata` is part of `object`, so the changes below apply to `object` too.
   const metadata = objectIn(object['metadata']);
   if (kind === 'CustomResourceDefinition') {
     metadata['finalizers'] = [...new Set([...listIn(metadata['finalizers']), DEFINITION_CLEANUP])];
@@ -39,8 +37,9 @@ export function beginDeletion(value: Uint8Array, kind: string | undefined, nowMs
   if (awaitedBy(object, kind).length === 0) return undefined;
   const graceSeconds = kind === 'Pod' ? graceSecondsOf(object) : 0;
   const timeMs = nowMs + graceSeconds * 1_000;
-  const current = metadata['generation'];
-  const generation = typeof current === 'number' && current > 0 ? current + 1 : undefined;
+  // Marking an object for deletion increments its generation, if it has one.
+  const oldGeneration = metadata['generation'];
+  const generation = typeof oldGeneration === 'number' && oldGeneration > 0 ? oldGeneration + 1 : undefined;
   if (stored.form === 'protobuf') {
     const marked = withDeletionFields(value, { timeMs, graceSeconds, generation });
     if (kind !== 'Namespace') return marked;
@@ -58,13 +57,11 @@ export function timestampOf(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-/**
- * Returns a pod's grace period, which is 0 if it is finished or unscheduled. Source: CheckGracefulDelete in
- * kubernetes/pkg/registry/core/pod/strategy.go.
- */
+/** Returns a pod's grace period, or 0 if it is finished or unscheduled. Source: CheckGracefulDelete in pkg/registry/core/pod. */
 function graceSecondsOf(pod: JsonObject): number {
   const hasEnded = ['Succeeded', 'Failed'].includes(textIn(fieldAt(pod, 'status', 'phase')));
   if (hasEnded || textIn(fieldAt(pod, 'spec', 'nodeName')) === '') return 0;
   const seconds = fieldAt(pod, 'spec', 'terminationGracePeriodSeconds');
+  // The API server treats a negative period as one second.
   return typeof seconds === 'number' ? (seconds < 0 ? 1 : seconds) : POD_GRACE_SECONDS;
 }

@@ -27,12 +27,9 @@ const MACHINE_ANNOTATIONS = [
   'volume.kubernetes.io/selected-node',
 ];
 const JOB_LABELS = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
-/** Finalizers that admission controllers add again automatically. */
+/** Finalizers that admission controllers add again automatically, such as `kubernetes.io/pvc-protection`. */
 const OWN_FINALIZER = /^([a-z]+\.)?kubernetes(\.io)?(\/|$)/;
-/**
- * The finalizers that the sidecars of a CSI driver manage. The sidecars add and remove them when a volume's reclaim policy or attachment
- * changes.
- */
+/** The finalizers that the sidecars of a CSI driver add and remove when a volume's reclaim policy or attachment changes. */
 const DRIVER_FINALIZER = /^external-(provisioner|attacher)[./]/;
 const TOKEN_VOLUME = /^kube-api-access-/;
 export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
@@ -63,10 +60,7 @@ interface Cleaning {
   manifest: JsonObject;
   metadata: JsonObject;
   spec: JsonObject;
-  /**
-   * Returns whether a client set the field explicitly. This is read from `managedFields`: a value that the API server allocated has no
-   * field manager.
-   */
+  /** Returns whether a client set the field explicitly. A value that the API server allocated has no entry in `managedFields`. */
   isChosen: (field: string) => boolean;
 }
 
@@ -76,6 +70,7 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
     dropWithin(metadata, 'labels', ['kubernetes.io/metadata.name']);
   },
   Service: ({ spec, isChosen }) => {
+    // `None` marks a headless Service, and is never allocated.
     if (spec['clusterIP'] !== 'None' && !isChosen('clusterIP')) drop(spec, ['clusterIP', 'clusterIPs']);
     if (!isChosen('healthCheckNodePort')) drop(spec, ['healthCheckNodePort']);
     if (!isChosen('nodePort')) for (const port of listIn(spec['ports'])) drop(objectIn(port), ['nodePort']);
@@ -93,12 +88,14 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
     if ('name' in claim) Object.assign(claim, { uid: '', resourceVersion: '' });
   },
   Job: ({ metadata, spec }) => {
+    // Unless the user chose the selector, the API server has generated it and these labels for the old Job.
     if (spec['manualSelector'] === true) return;
     drop(spec, ['selector']);
     dropWithin(metadata, 'labels', JOB_LABELS);
     dropWithin(objectIn(objectIn(spec['template'])['metadata']), 'labels', JOB_LABELS);
   },
   Pod: ({ spec }) => {
+    // The scheduler has set `nodeName`, `serviceAccount` is a deprecated alias, and an admission controller adds the token volume again.
     drop(spec, ['nodeName', 'serviceAccount']);
     const isToken = (entry: JsonValue): boolean => TOKEN_VOLUME.test(textIn(objectIn(entry)['name']));
     keepWithin(spec, 'volumes', (volume) => !isToken(volume));

@@ -17,6 +17,7 @@ const VARINT_BYTES_MAX = 10;
 const CHUNK_BYTES_MIN = 64;
 
 export function isCompressed(value: Uint8Array): boolean {
+  // The first test is only a shortcut: the magic number begins with 0.
   return value[0] === 0 && FRAME_MAGIC.equals(value.subarray(0, FRAME_MAGIC.length));
 }
 
@@ -49,16 +50,18 @@ export function withoutCompression(value: Uint8Array): Buffer {
 
 /** Decompresses the body of a compressed value. The body is the uncompressed length as an unpadded varint, followed by raw DEFLATE data. */
 function inflate(body: Buffer): Buffer | LocalizedText {
-  const lastAt = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
-  if (lastAt === -1 || body[lastAt] === 0) return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
-  const length = body.subarray(0, lastAt + 1).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+  const varintLastAt = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
+  if (varintLastAt === -1 || body[varintLastAt] === 0)
+    return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
+  // A varint has seven bits per byte, lowest first.
+  const length = body.subarray(0, varintLastAt + 1).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
   if (length > INFLATED_BYTES_MAX) {
     return refusal({
       en: `declares ${length} bytes, more than the limit of ${INFLATED_BYTES_MAX}`,
       zh: `声明的长度为 ${length} 字节，超过上限 ${INFLATED_BYTES_MAX}`,
     });
   }
-  const stream = body.subarray(lastAt + 1);
+  const stream = body.subarray(varintLastAt + 1);
   // Set a small chunk size. The result is a view of zlib's output chunk, so the default size would keep 16 KiB in memory for each object.
   const options = { info: true, maxOutputLength: length, chunkSize: length + CHUNK_BYTES_MIN };
   try {
@@ -67,6 +70,7 @@ function inflate(body: Buffer): Buffer | LocalizedText {
     if (buffer.length < length) {
       return refusal({ en: `holds fewer than its declared ${length} bytes`, zh: `不足所声明的 ${length} 字节` });
     }
+    // `bytesWritten` is the number of input bytes that zlib has consumed.
     return engine.bytesWritten === stream.length
       ? buffer
       : refusal({ en: 'has bytes after its end', zh: '末尾有多余的字节' });

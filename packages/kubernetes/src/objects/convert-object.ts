@@ -32,13 +32,15 @@ export function convertObject(given: JsonObject, apiVersion: string): Converted 
   const object = toServedVersion(given);
   const [stored, kind] = [textIn(object['apiVersion']), textIn(object['kind'])];
   if (stored === apiVersion) return { object, isExact: true };
+  // Events are stored in the core group, so the other version is that of events.k8s.io.
   if (kind === 'Event') {
     const fields = Object.entries(object).filter(([, value]) => value !== '');
     const renamed = fields.map(([name, value]) => [EVENT_FIELDS.get(name) ?? name, value] as const);
     return { object: { ...Object.fromEntries(renamed), apiVersion }, isExact: true };
   }
-  if (stored === 'autoscaling/v1' && apiVersion === 'autoscaling/v2') return scalerOfVersion2(object);
-  if (stored === 'autoscaling/v2' && apiVersion === 'autoscaling/v1') return scalerOfVersion1(object);
+  if (stored === 'autoscaling/v1' && apiVersion === 'autoscaling/v2') return autoscalerToV2(object);
+  if (stored === 'autoscaling/v2' && apiVersion === 'autoscaling/v1') return autoscalerToV1(object);
+  // Any other kind is only relabelled, and only if the other version has all of its fields.
   const [from, to] = [messageOfKind(stored, kind), messageOfKind(apiVersion, kind)];
   const isExact = from !== undefined && to !== undefined && fitsInto(from, to);
   return { object: isExact ? { ...object, apiVersion } : object, isExact };
@@ -62,7 +64,7 @@ function fitsInto(from: string, to: string): boolean {
   return compatibilityCache.get(pair)!;
 }
 
-function scalerOfVersion2(scaler: JsonObject): Converted {
+function autoscalerToV2(scaler: JsonObject): Converted {
   const { targetCPUUtilizationPercentage: target, ...spec } = objectIn(scaler['spec']);
   const { currentCPUUtilizationPercentage: current, ...status } = objectIn(scaler['status']);
   const cpu = (values: JsonObject): JsonValue => [{ type: 'Resource', resource: { name: 'cpu', ...values } }];
@@ -75,7 +77,7 @@ function scalerOfVersion2(scaler: JsonObject): Converted {
   };
 }
 
-function scalerOfVersion1(scaler: JsonObject): Converted {
+function autoscalerToV1(scaler: JsonObject): Converted {
   const { metrics, behavior, ...spec } = objectIn(scaler['spec']);
   const { currentMetrics, conditions, ...status } = objectIn(scaler['status']);
   const cpuOf = (list: JsonValue | undefined, side: string): JsonValue | undefined => {
@@ -86,6 +88,7 @@ function scalerOfVersion1(scaler: JsonObject): Converted {
   if (target !== undefined) spec['targetCPUUtilizationPercentage'] = target;
   if (current !== undefined) status['currentCPUUtilizationPercentage'] = current;
   status['currentReplicas'] ??= 0;
+  // Version 1 has fields only for a CPU target. Any other metric, behavior or condition is lost.
   const isOnlyCpu = listIn(metrics).length === (target === undefined ? 0 : 1);
   return {
     object: { ...scaler, apiVersion: 'autoscaling/v1', spec, status },

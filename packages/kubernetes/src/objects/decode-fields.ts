@@ -15,6 +15,7 @@ const UNKNOWN_FIELDS_NAMED_MAX = 100;
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
 
+/** The state that all levels of one decoding share: the count of fields read so far, and the paths of the unknown fields. */
 interface Decoding {
   fields: number;
   unknownFields: string[];
@@ -55,6 +56,7 @@ function decodeMessage(bytes: Uint8Array, type: string, position: Position): Jso
   const scanner = new ProtoScanner(bytes);
   while (scanner.nextField()) {
     if (++position.decoding.fields > FIELDS_MAX) throw new RangeError(`it has more than ${FIELDS_MAX} fields`);
+    // A tag is the field number times 8, plus the wire type. A field with an unexpected wire type counts as unknown.
     const field = fields.get(Math.floor(scanner.tag / 8));
     const wireType = scanner.tag % 8;
     if (field === undefined || wireType !== wireTypeOf(field)) keepUnknown(object, { scanner, position, lastNumber });
@@ -76,7 +78,7 @@ function readField(
 ): void {
   const { jsonName, shape } = field;
   const inside = { ...deeper(position), path: `${position.path}.${jsonName}` };
-  if (shape === 'list') listIn(object, jsonName).push(readValue(scanner, field.type, inside));
+  if (shape === 'list') ensureList(object, jsonName).push(readValue(scanner, field.type, inside));
   else if (shape === 'map') {
     const [name, value] = readEntry(scanner.takeBytes(), field.type, inside);
     const map = (object[jsonName] ??= {}) as JsonObject;
@@ -84,6 +86,7 @@ function readField(
     Object.defineProperty(map, name, { value, enumerable: true, configurable: true, writable: true });
   } else {
     const value = readValue(scanner, field.type, inside);
+    // If a field occurs twice, the last value wins, even if it is an omitted zero.
     if (field.omitsZero && isZero(value)) delete object[jsonName];
     else object[jsonName] = value;
   }
@@ -93,7 +96,7 @@ function deeper({ decoding, depth, path }: Position): Position {
   return { decoding, depth: depth + 1, path };
 }
 
-function listIn(object: JsonObject, name: string): JsonValue[] {
+function ensureList(object: JsonObject, name: string): JsonValue[] {
   return (object[name] ??= []) as JsonValue[];
 }
 
@@ -147,8 +150,9 @@ function keepUnknown(
   const value = readUnknown(scanner);
   if (number <= lastNumber && (value === '' || value === 0)) return;
   const { unknownFields } = position.decoding;
+  // `slice` removes the leading dot of the path.
   if (unknownFields.length < UNKNOWN_FIELDS_NAMED_MAX) unknownFields.push(`${position.path}.?${number}`.slice(1));
-  listIn(object, `?${number}`).push(value);
+  ensureList(object, `?${number}`).push(value);
 }
 
 function readUnknown(scanner: ProtoScanner): JsonValue {

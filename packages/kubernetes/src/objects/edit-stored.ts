@@ -8,10 +8,7 @@ import type { JsonObject } from './stored-object.ts';
 
 /** Length of the prefix `k8s\0`, with which every stored protobuf object begins. */
 const MAGIC_BYTES = 4;
-/**
- * Protobuf field numbers. `OBJECT` is the field of runtime.Unknown that contains the object. `METADATA` is the object's metadata field. The
- * remaining constants are fields of ObjectMeta.
- */
+/** Protobuf field numbers: the object in runtime.Unknown, the metadata in the object, and then the fields of ObjectMeta. */
 const OBJECT = 2;
 const METADATA = 1;
 const GENERATION = 7;
@@ -62,7 +59,7 @@ export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonl
   if (!('object' in current && 'object' in previous) || current.apiVersion !== previous.apiVersion) return undefined;
   if ((current.form === 'protobuf') !== (previous.form === 'protobuf')) return undefined;
   const metadata = objectIn(current.object['metadata']);
-  const names = ['labels', 'annotations', ...parts.filter((part) => part !== 'status')] as const;
+  const oldMetadataNames = ['labels', 'annotations', ...parts.filter((part) => part !== 'status')] as const;
   const { generation } = metadata;
   const nextGeneration = typeof generation === 'number' ? generation + 1 : undefined;
   if (current.form === 'protobuf') {
@@ -70,11 +67,11 @@ export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonl
       live,
       old,
       nextGeneration,
-      names.map((name) => FIELD_NUMBERS[name]),
+      oldMetadataNames.map((name) => FIELD_NUMBERS[name]),
     );
   }
   const { status: _status, ...object } = previous.object;
-  for (const name of names) copyField(name, objectIn(previous.object['metadata']), metadata);
+  for (const name of oldMetadataNames) copyField(name, objectIn(previous.object['metadata']), metadata);
   if (nextGeneration !== undefined) metadata['generation'] = nextGeneration;
   copyField('status', parts.includes('status') ? previous.object : current.object, object);
   return jsonValue({ ...object, metadata });
@@ -85,14 +82,12 @@ function copyField(name: string, from: JsonObject, to: JsonObject): void {
   else to[name] = from[name];
 }
 
-/**
- * Encodes an object as an API server stores JSON, with a final newline. An API server that is configured to store CBOR can read this JSON
- * too.
- */
+/** Encodes an object as an API server stores JSON, with a final newline. A server that stores CBOR can read this JSON too. */
 export function jsonValue(object: JsonObject): Buffer {
   return Buffer.from(`${formatJson(object)}\n`);
 }
 
+/** Does `replaceContent` for protobuf. Metadata and status stay live, except for the metadata fields in `oldFields`. The rest is old. */
 function replaceFields(
   live: Uint8Array,
   old: Uint8Array,
@@ -133,6 +128,7 @@ export function withDeletionFields(
       Buffer.concat([
         filterFields(metadata, (field) => !replaced.includes(field)),
         numberField(GENERATION, mark.generation ?? 0),
+        // A timestamp is a message whose field 1 has the seconds.
         bytesField(DELETION_TIMESTAMP, numberField(1, Math.floor(mark.timeMs / 1_000))),
         numberField(DELETION_GRACE_PERIOD, mark.graceSeconds),
       ]),
@@ -166,6 +162,7 @@ export function withoutDeletion(value: Uint8Array): Buffer {
 
 /** Sets an annotation of a readable object, or removes the annotation if `text` is undefined. */
 export function withAnnotation(value: Uint8Array, name: string, text: string | undefined): Buffer {
+  // In protobuf, each annotation is a message with its name in field 1 and its value in field 2.
   const entry = (content: string): Buffer =>
     Buffer.concat([bytesField(1, Buffer.from(name)), bytesField(2, Buffer.from(content))]);
   return editMetadata(value, {
@@ -227,6 +224,7 @@ function textOf(content: Uint8Array | undefined): string {
 
 type Edit = (message: Uint8Array) => Uint8Array;
 
+/** Edits the object inside a stored protobuf value, and keeps the envelope around it. The result is not compressed. */
 function editObject(stored: Uint8Array, edit: Edit): Buffer {
   const value = withoutCompression(stored);
   return Buffer.concat([value.subarray(0, MAGIC_BYTES), editField(value.subarray(MAGIC_BYTES), OBJECT, edit)]);
@@ -265,6 +263,7 @@ function fieldsOf(message: Uint8Array): Field[] {
   const fields: Field[] = [];
   for (let offset = 0; offset < message.length;) {
     const tag = readVarint(message, offset);
+    // A tag is the field number times 8, plus the wire type. Only type 2 has a length.
     const length = tag.value % 8 === 2 ? readVarint(message, tag.end) : undefined;
     const end = length === undefined ? endOfScalar(message, tag) : length.end + length.value;
     const content = length === undefined ? undefined : message.subarray(length.end, end);
@@ -289,6 +288,7 @@ function readVarint(bytes: Uint8Array, start: number): Varint {
   }
 }
 
+/** Returns the end of the value that follows a tag. Wire type 1 has 8 bytes, type 5 has 4, and type 0 is a varint. */
 function endOfScalar(bytes: Uint8Array, { value, end }: Varint): number {
   if (value % 8 === 1) return end + 8;
   return value % 8 === 5 ? end + 4 : readVarint(bytes, end).end;

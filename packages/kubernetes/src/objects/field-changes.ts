@@ -29,9 +29,10 @@ function compare(
   changes: FieldChange[],
 ): void {
   if (changes.length === CHANGES_MAX || NOISE.has(path) || before === after) return;
-  const [old, fresh] = [partsOf(before), partsOf(after)];
-  if (old === undefined || fresh === undefined) {
-    const [left, right] = [textOf(before), textOf(after)];
+  const [oldParts, newParts] = [partsOf(before), partsOf(after)];
+  // If either value has no parts, the two are compared as a whole.
+  if (oldParts === undefined || newParts === undefined) {
+    const [left, right] = [shortText(before), shortText(after)];
     if (left !== right) {
       changes.push({
         path,
@@ -41,8 +42,8 @@ function compare(
     }
     return;
   }
-  for (const name of new Set([...old.keys(), ...fresh.keys()])) {
-    compare(path === '' ? name : `${path}.${name}`, old.get(name), fresh.get(name), changes);
+  for (const name of new Set([...oldParts.keys(), ...newParts.keys()])) {
+    compare(path === '' ? name : `${path}.${name}`, oldParts.get(name), newParts.get(name), changes);
   }
 }
 
@@ -52,7 +53,7 @@ function partsOf(value: JsonValue | undefined): Map<string, JsonValue> | undefin
   if (!Array.isArray(value)) return new Map(Object.entries(value));
   const names = value.map(listItemName);
   const areNamed = names.every((name) => name !== undefined) && new Set(names).size === names.length;
-  return new Map(value.map((one, index) => [areNamed ? names[index]! : String(index), valueOf(one)]));
+  return new Map(value.map((one, index) => [areNamed ? names[index]! : String(index), withoutName(one)]));
 }
 
 function listItemName(item: JsonValue): string | undefined {
@@ -62,14 +63,14 @@ function listItemName(item: JsonValue): string | undefined {
 }
 
 /** Returns only the value of a list item such as `{ name: DB_POOL, value: "40" }`, so that the item is compared as a single setting. */
-function valueOf(item: JsonValue): JsonValue {
+function withoutName(item: JsonValue): JsonValue {
   if (listItemName(item) === undefined) return item;
   const { name: _, ...rest } = item as JsonObject;
   const [only, ...others] = Object.keys(rest);
   return only === 'value' && others.length === 0 ? rest['value']! : rest;
 }
 
-function textOf(value: JsonValue | undefined): string | undefined {
+function shortText(value: JsonValue | undefined): string | undefined {
   if (value === undefined) return undefined;
   const text =
     typeof value === 'string'

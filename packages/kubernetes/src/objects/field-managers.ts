@@ -29,6 +29,7 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
     // The API server gives each new object a new uid. So an object that was created with its previous uid was undeleted, and its
     // managedFields name the clients from before the deletion.
     const isUndeleted = write.earlierUid !== undefined && write.earlierUid === uidOf(after);
+    // A creation has just one manager, and its entry is new.
     return isUndeleted || entries.length > 1 || entries.some((entry) => isTooOldForWrite(entry, write))
       ? []
       : entries.map(managerName);
@@ -43,18 +44,19 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
   // No managedFields entry has a new timestamp. That can happen because timestamps are rounded to seconds, and entries of the subresource
   // `scale` have none. So look for the single manager that owns a changed field.
-  const owns = (entry: JsonObject): boolean => ownsChange(entry['fieldsV1'], before, after);
-  const [owner, ...others] = entries.filter(owns);
+  const ownsChangedField = (entry: JsonObject): boolean => ownsChange(entry['fieldsV1'], before, after);
+  const [owner, ...others] = entries.filter(ownsChangedField);
   if (owner === undefined) return isScaledToZero(before, after) ? ['unknown (scale)'] : [];
   const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
   // Check whether the field has a new owner although that owner's managedFields entry has an old timestamp. If so, an old version of the
   // object was written back, and this owner did not make the write.
-  const wasWrittenBack = owner['time'] !== undefined && !entriesBefore.filter(owns).every(isOwner);
+  const wasWrittenBack = owner['time'] !== undefined && !entriesBefore.filter(ownsChangedField).every(isOwner);
   return others.every(isOwner) && isNewest(owner) && !isTooOldForWrite(owner, write) && !wasWrittenBack
     ? [managerName(owner)]
     : [];
 }
 
+/** Returns the object's uid, or undefined if it has none. */
 export function uidOf(object: JsonObject): string | undefined {
   return textIn(fieldAt(object, 'metadata', 'uid')) || undefined;
 }
@@ -64,6 +66,7 @@ function timeOf(entry: JsonObject): number {
   return Date.parse(textIn(entry['time']));
 }
 
+/** The capture time `reachedMs` can be compared only if it is known to be close to the time of the write (`isTimeClose`). */
 function isTooOldForWrite(entry: JsonObject, { reachedMs = 0, isTimeClose }: WriteFacts): boolean {
   return isTimeClose && timeOf(entry) < reachedMs - CAPTURE_DELAY_MS_MAX;
 }
@@ -111,12 +114,14 @@ function ownsChange(
   after: JsonValue | undefined,
 ): boolean {
   if (!isObject(owned) || isDeepStrictEqual(before, after)) return false;
+  // `.` stands for the value itself. An entry without other members is a leaf, so the difference is in an owned field.
   const members = Object.entries(owned).filter(([name]) => name !== '.');
   if (members.length === 0) return true;
-  return members.some(([name, inner]) => ownsChange(inner, memberOf(before, name), memberOf(after, name)));
+  return members.some(([name, inner]) => ownsChange(inner, partNamed(before, name), partNamed(after, name)));
 }
 
-function memberOf(value: JsonValue | undefined, name: string): JsonValue | undefined {
+/** Returns the part of a value that a FieldsV1 name refers to. */
+function partNamed(value: JsonValue | undefined, name: string): JsonValue | undefined {
   const text = name.slice(2);
   if (name.startsWith('f:')) return isObject(value) && Object.hasOwn(value, text) ? value[text] : undefined;
   if (!Array.isArray(value)) return undefined;

@@ -15,10 +15,7 @@ export interface FieldType {
 
 export interface MessageType {
   fields: ReadonlyMap<number, FieldType>;
-  /**
-   * The highest field number that this message has had in any Kubernetes release that the table covers. A higher number belongs to a field
-   * from a newer release.
-   */
+  /** The highest field number of this message in any Kubernetes release that the table covers. A higher one is from a newer release. */
   lastNumber: number;
   /** JSON names of the lists and maps that are null in JSON when they have no entries. */
   neverOmitted: readonly string[];
@@ -39,10 +36,10 @@ const REMOVED_LAST: Readonly<Record<string, number>> = {
   'extensions.v1beta1.NetworkPolicy': 3,
   'networking.v1.NetworkPolicy': 3,
 };
-const parsed = new Map<string, MessageType>();
+const parsedMessages = new Map<string, MessageType>();
 /**
  * A field in the generated table: `<number><flags><JSON name>:<type>`. The flags are `*` list, `%` map, `^` inline, `?` zero value omitted,
- * and `!` null when empty. A type that begins with a dot is in the same package as its message.
+ * and `!` null when empty. A type that begins with a dot is in the same package as its message. An example is `2*!containers:.Container`.
  */
 const FIELD = /^(\d+)([*%]?)(\^?)(\??)(!?)(.+):([\w.]+)$/;
 const SHAPES = { '': 'one', '*': 'list', '%': 'map' } as const;
@@ -55,7 +52,7 @@ export function messageOfKind(apiVersion: string, kind: string): string | undefi
 }
 
 export function messageType(name: string): MessageType {
-  let message = parsed.get(name);
+  let message = parsedMessages.get(name);
   if (message === undefined) {
     const text = MESSAGES.get(name);
     if (text === undefined) throw new Error(`no message type ${name}`);
@@ -63,13 +60,13 @@ export function messageType(name: string): MessageType {
     const neverOmitted = fields.filter((field) => field.isNullWhenEmpty).map(({ jsonName }) => jsonName);
     const lastNumber = Math.max(REMOVED_LAST[name] ?? 0, ...fields.map(({ number }) => number));
     message = { fields: new Map(fields.map((field) => [field.number, field])), lastNumber, neverOmitted };
-    parsed.set(name, message);
+    parsedMessages.set(name, message);
   }
   return message;
 }
 
 function parseField(text: string, message: string): FieldType & { isNullWhenEmpty: boolean } {
-  const [, number, shape, inline, omits, never, jsonName, type] = FIELD.exec(text)!;
+  const [, number, shape, inline, omitsZeroFlag, nullWhenEmpty, jsonName, type] = FIELD.exec(text)!;
   const packageName = message.slice(0, message.lastIndexOf('.'));
   return {
     number: Number(number),
@@ -77,7 +74,7 @@ function parseField(text: string, message: string): FieldType & { isNullWhenEmpt
     type: type!.startsWith('.') ? packageName + type : type!,
     shape: SHAPES[shape as keyof typeof SHAPES],
     isInline: inline !== '',
-    omitsZero: omits !== '',
-    isNullWhenEmpty: never !== '',
+    omitsZero: omitsZeroFlag !== '',
+    isNullWhenEmpty: nullWhenEmpty !== '',
   };
 }

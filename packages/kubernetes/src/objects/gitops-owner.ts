@@ -22,19 +22,23 @@ const NAME = /^[a-z0-9][\w.-]{0,320}$/i;
 
 /** Finds an object's GitOps owner from the labels and annotations of Argo CD ("Resource Tracking" in its user guide) and Flux. */
 export function gitOpsOwnerOf(object: JsonObject): GitOpsOwner | undefined {
-  const mark = (field: 'labels' | 'annotations', key: string): string =>
+  // Argo CD's tracking ID has the form `application:group/kind:namespace/name`. A missing or unsafe name gives ''.
+  const readName = (field: 'labels' | 'annotations', key: string): string =>
     NAME.exec(textIn(fieldAt(object, 'metadata', field, key)).split(':')[0]!)?.[0] ?? '';
   const managers = listIn(fieldAt(object, 'metadata', 'managedFields')).map((one) => textIn(objectIn(one)['manager']));
-  const tracked =
-    mark('annotations', 'argocd.argoproj.io/tracking-id') || mark('labels', 'argocd.argoproj.io/instance');
-  if (tracked !== '' || managers.some((manager) => /^argocd-(?:application-)?controller$/.test(manager))) {
+  const trackedName =
+    readName('annotations', 'argocd.argoproj.io/tracking-id') || readName('labels', 'argocd.argoproj.io/instance');
+  if (trackedName !== '' || managers.some((manager) => /^argocd-(?:application-)?controller$/.test(manager))) {
     // The label `app.kubernetes.io/instance` can supply the Application's name. It does not show that Argo CD manages the object, because
     // Helm charts set it too. An Application outside Argo CD's namespace is named `<namespace>_<name>`.
-    const name = (tracked || mark('labels', 'app.kubernetes.io/instance')).replace('_', '/');
+    const name = (trackedName || readName('labels', 'app.kubernetes.io/instance')).replace('_', '/');
     return { controller: 'Argo CD', name, pause: ['argocd', 'app', 'set', name || 'NAME', '--sync-policy', 'none'] };
   }
   for (const { group, kind, manager } of FLUX_KINDS) {
-    const [name, namespace] = [mark('labels', `${group}/name`), mark('labels', `${group}/namespace`) || 'flux-system'];
+    const [name, namespace] = [
+      readName('labels', `${group}/name`),
+      readName('labels', `${group}/namespace`) || 'flux-system',
+    ];
     if (name === '' && !managers.includes(manager)) continue;
     return { controller: 'Flux', name, pause: ['flux', 'suspend', kind, name || 'NAME', '-n', namespace] };
   }

@@ -2,10 +2,7 @@ import { factsOf, fieldAt, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
 import type { JsonObject, StoredObject } from './stored-object.ts';
 
-/**
- * Matches the name of a Helm release record, which is the Secret or ConfigMap in which Helm stores one revision of a release. Source:
- * helm/pkg/storage/storage.go.
- */
+/** Matches the name of the Secret or ConfigMap in which Helm stores one revision of a release. Source: helm/pkg/storage/storage.go. */
 const RECORD_NAME = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/;
 
 export interface ReleaseRecord {
@@ -54,9 +51,11 @@ function annotation(stored: StoredObject, name: string): string {
 
 /** Returns the release that installed an object, as `<namespace>/<name>`. Source: setMetadataVisitor in helm/pkg/action/validate.go. */
 export function releaseOf(object: JsonObject): string | undefined {
-  const mark = (name: string): string =>
+  const releaseAnnotation = (name: string): string =>
     textIn(fieldAt(object, 'metadata', 'annotations', `meta.helm.sh/release-${name}`));
-  return mark('name') === '' ? undefined : `${mark('namespace')}/${mark('name')}`;
+  return releaseAnnotation('name') === ''
+    ? undefined
+    : `${releaseAnnotation('namespace')}/${releaseAnnotation('name')}`;
 }
 
 /** Returns whether the object's resource policy tells Helm never to delete it. Source: helm/pkg/kube/resource_policy.go. */

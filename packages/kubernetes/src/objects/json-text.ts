@@ -24,13 +24,13 @@ export function parseJson(bytes: Uint8Array): JsonValue {
 function checkDepth(bytes: Uint8Array): void {
   let depth = 0;
   let isInString = false;
-  // In ASCII, each closing bracket or brace is two after its opening one.
   for (let index = 0; index < bytes.length; index++) {
     const byte = bytes[index];
     if (isInString) {
       if (byte === BACKSLASH) index++;
       else if (byte === QUOTE) isInString = false;
     } else if (byte === QUOTE) isInString = true;
+    // In ASCII, each closing bracket or brace is two after its opening one.
     else if (byte === BRACE || byte === BRACKET) {
       if (++depth > DEPTH_MAX) throw new RangeError(`it is nested more than ${DEPTH_MAX} deep`);
     } else if (byte === BRACE + 2 || byte === BRACKET + 2) depth--;

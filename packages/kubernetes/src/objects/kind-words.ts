@@ -1,9 +1,6 @@
 import { pluralsOf, resourceNamed, type StoredResource } from './resources.ts';
 
-/**
- * A resource type in kubectl's syntax, such as `deploy`, `Deployment.v1.apps` or `certificates.cert-manager.io`. It may include a name, as
- * in `deploy/web`.
- */
+/** A resource type in kubectl's syntax, such as `deploy`, `Deployment.v1.apps` or `certificates.cert-manager.io`, or `deploy/web`. */
 export interface KindWord {
   /** The resource name in lower case. */
   resource: string;

@@ -2,6 +2,7 @@ export type Labels = Readonly<Record<string, unknown>>;
 
 const KEY = String.raw`((?:[a-z0-9][a-z0-9.-]*/)?[A-Za-z0-9][\w.-]*)`;
 const VALUE = String.raw`(?:[A-Za-z0-9][\w.-]*)?`;
+/** The three forms of a requirement: `key` or `!key`, then `key=value` with its other operators, and `key in (a,b)`. */
 const EXISTS = new RegExp(String.raw`^(!?)\s*${KEY}$`);
 const COMPARED = new RegExp(String.raw`^${KEY}\s*(==?|!=|<|>)\s*(${VALUE})$`);
 const IN_SET = new RegExp(String.raw`^${KEY}\s+(in|notin)\s*\(([^()]*)\)$`);
@@ -22,8 +23,8 @@ export function parseLabelSelector(text: string): ((labels: Labels) => boolean) 
 }
 
 function parseRequirement(text: string): ((labels: Labels) => boolean) | undefined {
-  const [, not, existing] = EXISTS.exec(text) ?? [];
-  if (existing !== undefined) return (labels) => Object.hasOwn(labels, existing) === (not === '');
+  const [, negation, testedKey] = EXISTS.exec(text) ?? [];
+  if (testedKey !== undefined) return (labels) => Object.hasOwn(labels, testedKey) === (negation === '');
   const [, key, operator, written] = COMPARED.exec(text) ?? IN_SET.exec(text) ?? [];
   if (key === undefined || written === undefined) return undefined;
   if (operator === '<' || operator === '>') {
@@ -32,6 +33,7 @@ function parseRequirement(text: string): ((labels: Labels) => boolean) | undefin
     return ({ [key]: value }) =>
       typeof value === 'string' && /^\d+$/.test(value) && Math.sign(Number(value) - Number(written)) === sign;
   }
+  // An equality is treated as a set with one value.
   const values: unknown[] = written.split(',').map((value) => value.trim());
   if (!values.every((value) => ONE_VALUE.test(value as string))) return undefined;
   const isWanted = operator !== '!=' && operator !== 'notin';

@@ -10,10 +10,7 @@ const FIELDS_MAX = 10;
  * object is then listed without its changed fields and field managers (`ChangeNote`).
  */
 const CACHED_BYTES_MAX = 256 * 1024 * 1024;
-/**
- * The number of etcd keys for which the object's uid is remembered. A remembered uid shows when a deleted object was brought back by an
- * undelete.
- */
+/** The number of etcd keys whose object's uid is remembered. The uid shows when an undelete has brought an object back. */
 const UIDS_MAX = 100_000;
 /** Metadata fields that change as a side effect whenever other fields change. */
 const BYPRODUCTS =
@@ -57,6 +54,7 @@ export async function* notedHistory(
       yield entry;
       continue;
     }
+    // The key existed before this history began. Read the earlier writes, at most once.
     if (before === undefined && put.version > 1 && unreadEarlierWrites !== undefined) {
       const earlierObjects = new LastObjects(options.decrypt);
       for await (const write of unreadEarlierWrites()) earlierObjects.set(write);
@@ -74,6 +72,7 @@ export async function* notedHistory(
     const write = { ...entry, earlierUid: uids.get(name) };
     if (uids.size >= UIDS_MAX) uids.clear();
     uids.set(name, fresh && uidOf(fresh));
+    // There is no note if the new value is unreadable, or if the previous value of an existing key is unknown.
     if (fresh === undefined || (old === undefined && put.version > 1)) yield entry;
     else yield { ...entry, note: noteOf(managersOf(old, fresh, write), old && changedFields(old, fresh)) };
   }
@@ -87,8 +86,7 @@ export function changedFields(before: JsonObject, after: JsonObject): FieldChang
   return (withoutByproducts.length === 0 ? all : withoutByproducts)
     .toSorted((left, right) => sortRank(left) - sortRank(right))
     .map((change) =>
-      // For a Secret, report only the paths of changed fields. That applies to annotations too, because they may contain a copy of the
-      // Secret's data.
+      // For a Secret, report only the paths. That applies to annotations too, because they may contain a copy of its data.
       after['kind'] === 'Secret' ? { path: change.path } : change,
     );
 }
@@ -112,6 +110,7 @@ class LastObjects {
   }
 
   get(key: Buffer): Buffer | undefined {
+    // The shortcut saves converting each key in a history without Kubernetes objects.
     return this.#values.size === 0 ? undefined : this.#values.get(key.toString('latin1'));
   }
 

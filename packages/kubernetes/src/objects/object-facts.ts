@@ -72,6 +72,7 @@ export function fieldAt(object: JsonObject, ...path: readonly string[]): JsonVal
   return path.reduce<JsonValue | undefined>((value, name) => objectIn(value)[name], object);
 }
 
+// These three functions return an empty value instead of one of the wrong type, so that untrusted objects can be read without checks.
 export function objectIn(value: JsonValue | undefined): JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : {};
 }

@@ -38,6 +38,7 @@ export function locateObject(key: string, prefix: string = REGISTRY_PREFIX): Obj
   const path = hasTwoSegments ? `${first}/${second}` : first;
   const rest = names.slice(hasTwoSegments ? 2 : 1);
   const resource = resourceAt(path);
+  // What remains is `<name>` or `<namespace>/<name>`.
   if (rest.length === 0 || rest.length > 2) return undefined;
   const [namespace, name] = rest.length === 2 ? rest : [undefined, rest[0]];
   return {

@@ -20,10 +20,7 @@ const OWNER = (13 << 3) | 2;
 const OWNER_UID = (4 << 3) | 2;
 const OWNER_IS_CONTROLLER = 6 << 3;
 
-/**
- * Reads an object's owners and deletion state. For a protobuf value, only the metadata is decoded. Returns undefined for an encrypted or
- * unreadable value.
- */
+/** Reads an object's owners and deletion state, or undefined if it is encrypted or unreadable. In protobuf, only metadata is read. */
 export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
   try {
     const envelope = readEnvelope(value);
@@ -31,6 +28,7 @@ export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
   } catch {
     return undefined;
   }
+  // The value is not protobuf, so it is decoded as a whole.
   const stored = readStoredObject(value);
   if (!('object' in stored)) return undefined;
   const { uid, owners, isBeingDeleted } = factsOf(stored.object);
@@ -57,6 +55,7 @@ export function ownersOf(value: Uint8Array): string[] {
 
 function readMetadata(message: Uint8Array): ObjectLifecycle | undefined {
   const object = new ProtoScanner(message);
+  // The metadata is the first field of every object.
   if (!object.nextField() || object.tag !== METADATA) return undefined;
   const lifecycle: ObjectLifecycle = { uid: '', ownerUids: [], hasController: false, isBeingDeleted: false };
   const metadata = new ProtoScanner(object.takeBytes());

@@ -8,10 +8,7 @@ import { withoutCompression } from './compression.ts';
 export type ObjectForm = 'protobuf' | 'encrypted' | 'compressed' | 'text';
 
 const ENCRYPTED = Buffer.from('k8s:enc:');
-/**
- * The first bytes of JSON objects. Custom resources have their fields in alphabetical order, and built-in objects in the order of their Go
- * types.
- */
+/** The first bytes of JSON objects. Custom resources have their fields in alphabetical order, and built-in ones as in their Go types. */
 const [CUSTOM_JSON, BUILT_IN_JSON] = [Buffer.from('{"apiVersion"'), Buffer.from('{"kind"')];
 const FIELD_NAME = Buffer.from('deletionTimestamp');
 const RECORD_NAME = Buffer.from('sh.helm.release.v1.');
@@ -55,6 +52,7 @@ export function mayBeMarked(bytes: Buffer, start: number, end: number, form: Obj
   // the fields that enclose it all have one-byte tags.
   while (at < limit) {
     const tag = bytes[at++]!;
+    // `number` is the length of a length-delimited field, or the value of a varint.
     let number = 0;
     for (let scale = 1; at < limit; scale *= 128) {
       const byte = bytes[at++]!;
@@ -63,6 +61,7 @@ export function mayBeMarked(bytes: Buffer, start: number, end: number, form: Obj
     }
     const [field, wanted] = [tag >>> 3, DELETION_TIMESTAMP_PATH[depth]!];
     if (field > wanted) return false;
+    // Skip an earlier field. Descend into the wanted one, unless it is the end of the path.
     if (field < wanted) at += (tag & 7) === 2 ? number : 0;
     else if (++depth === DELETION_TIMESTAMP_PATH.length) return true;
     else limit = Math.min(limit, at + number);
@@ -85,6 +84,7 @@ export function namesContainer(bytes: Buffer, start: number, end: number): boole
 
 /** Returns whether the end of an etcd key matches the key of a PersistentVolume or a PersistentVolumeClaim. */
 export function namesVolume(bytes: Buffer, start: number, end: number): boolean {
+  // A claim is in a namespace, so its folder is one segment further from the end of the key.
   return isInFolder(bytes, start, end, VOLUMES) || isInFolder(bytes, start, nameStart(bytes, start, end) - 1, CLAIMS);
 }
 
@@ -93,6 +93,7 @@ function isInFolder(bytes: Buffer, start: number, end: number, folder: Buffer): 
   return at >= start && beginsWith(bytes, at, end, folder);
 }
 
+/** Returns the position after the last slash of a key. */
 function nameStart(bytes: Buffer, start: number, end: number): number {
   let name = end;
   while (name > start && bytes[name - 1] !== SLASH) name--;

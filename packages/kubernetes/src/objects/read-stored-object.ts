@@ -7,12 +7,10 @@ import { parseJson } from './json-text.ts';
 import { objectIn } from './object-facts.ts';
 import type { EncryptionAtRest, StoredObject } from './stored-object.ts';
 
-/**
- * A generous size limit for a value. An API server refuses requests above 3 MiB, and etcd those above --max-request-bytes (1.5 MiB by
- * default).
- */
+/** A generous size limit. An API server refuses requests above 3 MiB, and etcd those above --max-request-bytes (default 1.5 MiB). */
 const VALUE_BYTES_MAX = 16 * 1024 * 1024;
 const OPENING_BRACE = 0x7b;
+/** Matches the header `k8s:enc:<provider>:<version>:<key name>:`. */
 const ENCRYPTED = /^k8s:enc:([^:]+):([^:]+):([^:]*):/;
 /** An upper bound for the header of an encrypted value, which consists of the provider, the version and the key name. */
 const ENCRYPTION_HEADER_MAX = 1024;
@@ -76,11 +74,13 @@ export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined 
  */
 function restOfKeyName(provider: string, rest: Uint8Array): string {
   const isEnd = (colon: number): boolean => {
+    // The ciphertext of aescbc consists of whole blocks.
     if (provider === 'aescbc') return (rest.length - colon - 1) % AES_BLOCK_BYTES === 0;
     // In KMS v1, the name is followed by a 16-bit length. The high byte of that length is not a printable character.
     return provider === 'kms' || REST_OF_TIME.test(String.fromCodePoint(...rest.subarray(0, colon)));
   };
   let end: number | undefined;
+  // Scan the printable characters, and take the last colon at which the name can end.
   for (let at = 0; at < ENCRYPTION_HEADER_MAX && rest[at]! >= SPACE && rest[at]! <= TILDE; at++) {
     if (rest[at] === COLON && isEnd(at)) end = at;
   }

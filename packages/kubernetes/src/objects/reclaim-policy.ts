@@ -42,6 +42,7 @@ const SNAPSHOT_NAMES: typeof VOLUME_NAMES = {
   word: 'volumesnapshotcontent',
 };
 
+/** Returns the names for the kind of a volume. */
 export function namesIn(volume: JsonObject): typeof VOLUME_NAMES {
   return volume['kind'] === 'VolumeSnapshotContent' ? SNAPSHOT_NAMES : VOLUME_NAMES;
 }
@@ -67,6 +68,7 @@ export function erasingPolicyOf(volume: JsonObject): string | undefined {
 /** Returns the policy that a volume had before it was switched to Retain. */
 export function formerPolicyOf(volume: JsonObject): string | undefined {
   const former = textIn(fieldAt(volume, 'metadata', 'annotations', FORMER_POLICY));
+  // The annotation counts only while the volume still has a policy that keeps its data.
   return ERASING.includes(former) && erasingPolicyOf(volume) === undefined ? former : undefined;
 }
 
@@ -93,6 +95,7 @@ export function policyPatch(
   { policy, former, wasReleased }: Policies,
   volume: JsonObject = {},
 ): { metadata: JsonObject; spec: JsonObject } {
+  // In a merge patch, null removes an annotation.
   const mark = wasReleased === undefined ? {} : { [WAS_RELEASED]: wasReleased ? 'true' : null };
   return {
     metadata: { annotations: { [FORMER_POLICY]: former ?? null, ...mark } },
@@ -100,10 +103,7 @@ export function policyPatch(
   };
 }
 
-/**
- * Returns the kubectl commands, as argument lists, that switch these volumes to Retain manually. There is one command for each original
- * policy.
- */
+/** Returns the kubectl commands, as argument lists, that switch these volumes to Retain. There is one for each original policy. */
 export function keepCommands(volumes: readonly NamedVolume[]): string[][] {
   return patchCommands(volumes, ({ policy, wasReleased }) => keeping(policy, wasReleased));
 }
@@ -112,6 +112,7 @@ export function keepCommands(volumes: readonly NamedVolume[]): string[][] {
 export function returnCommands(volumes: readonly NamedVolume[]): string[][] {
   return patchCommands(volumes, ({ policy, wasReleased }) => ({
     ...returning(policy),
+    // The patch mentions the annotation `WAS_RELEASED` only if the volume has it.
     wasReleased: wasReleased === true ? false : undefined,
   }));
 }
@@ -120,14 +121,15 @@ export function returnCommands(volumes: readonly NamedVolume[]): string[][] {
 type NamedVolume = { name: string; key?: string } & Omit<Policies, 'former'>;
 
 function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedVolume) => Policies): string[][] {
+  // A stand-in for the volume, with just the `kind` that `namesIn` reads.
   const kindOf = ({ key = '' }: NamedVolume): JsonObject =>
     key.includes(`/${SNAPSHOT_NAMES.path}`) ? { kind: 'VolumeSnapshotContent' } : {};
   const byPatch = Map.groupBy(volumes, (one) => JSON.stringify(policyPatch(policiesOf(one), kindOf(one))));
-  return [...byPatch].map(([patch, own]) => {
-    const names = namesIn(kindOf(own[0]!));
+  return [...byPatch].map(([patch, group]) => {
+    const names = namesIn(kindOf(group[0]!));
     // Custom resources do not support kubectl's default patch type.
     const type = names === VOLUME_NAMES ? [] : ['--type', 'merge'];
-    return ['kubectl', 'patch', names.word, ...own.map(({ name }) => name), ...type, '-p', patch];
+    return ['kubectl', 'patch', names.word, ...group.map(({ name }) => name), ...type, '-p', patch];
   });
 }
 
@@ -169,6 +171,7 @@ export function claimOf(volume: JsonObject, { kindPrefix }: ObjectLocation): Cla
   const reference = objectIn(fieldAt(volume, 'spec', names.reference));
   const [namespace, name] = [textIn(reference['namespace']), textIn(reference['name'])];
   if (name === '') return undefined;
+  // The API server's prefix, such as `/registry/`.
   const root = kindPrefix.slice(0, -names.path.length);
   return {
     namespace,

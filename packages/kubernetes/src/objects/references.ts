@@ -24,17 +24,13 @@ const CLUSTER_WIDE = new Set(['priorityclasses', 'runtimeclasses', 'storageclass
 const STANDARD = new Set(['serviceaccounts/default', 'configmaps/kube-root-ca.crt']);
 const inTemplate = (object: JsonObject): NamedReference[] => inPod(fieldAt(object, 'spec', 'template', 'spec'));
 
-/**
- * The functions that read an object's references, by kind. The fields are documented at
- * https://kubernetes.io/docs/reference/kubernetes-api/.
- */
+/** The functions that read an object's references, by kind. Source: https://kubernetes.io/docs/reference/kubernetes-api/. */
 const READERS: Readonly<Record<string, ((object: JsonObject) => NamedReference[]) | undefined>> = {
   Pod: (pod) => inPod(pod['spec']),
   Deployment: inTemplate,
   DaemonSet: inTemplate,
   ReplicationController: inTemplate,
-  // Ignore the references of a ReplicaSet with zero replicas. Such a ReplicaSet is only an old revision of a Deployment, and the objects
-  // that it refers to may have been deleted long ago.
+  // A ReplicaSet with zero replicas is only an old revision of a Deployment, whose references may have been deleted long ago.
   ReplicaSet: (set) => (fieldAt(set, 'spec', 'replicas') === 0 ? [] : inTemplate(set)),
   Job: inTemplate,
   CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),
@@ -66,6 +62,7 @@ export function mayHaveReferences({ kind = '' }: ObjectLocation): boolean {
 export function referencesOf(location: ObjectLocation, object: JsonObject): Reference[] {
   const named = READERS[location.kind ?? '']?.(object) ?? [];
   if (named.length === 0) return [];
+  // The API server's prefix, such as `/registry`.
   const root = location.kindPrefix.slice(0, -`/${resourceNamed(location.plural)!.path}/`.length);
   return named.flatMap(({ plural, name, namespace, isOptional = false }) => {
     if (textIn(name) === '' || STANDARD.has(`${plural}/${textIn(name)}`)) return [];
@@ -78,6 +75,7 @@ function inPod(value: JsonValue | undefined): NamedReference[] {
   const spec = objectIn(value);
   const containers = [...objectsIn(spec['initContainers']), ...objectsIn(spec['containers'])];
   const volumes = objectsIn(spec['volumes']);
+  // Everything in a pod that may name a Secret, a ConfigMap or a claim.
   const sources = [
     ...volumes,
     ...volumes.flatMap((volume) => objectsIn(fieldAt(volume, 'projected', 'sources'))),

@@ -133,6 +133,7 @@ function listResources(): StoredResource[] {
     path: SPECIAL_PATHS[plural] ?? plural,
     plural,
     kind,
+    // The retired group `extensions` is sorted first, so that the current group is last.
     groups: groups.toSorted((left, right) => Number(right === 'extensions') - Number(left === 'extensions')),
   }));
   return [...builtIn, ...OWN_JSON_KINDS];

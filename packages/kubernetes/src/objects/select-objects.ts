@@ -46,6 +46,7 @@ export function selectObjects(selection: ObjectSelection): ObjectSelector {
     prefixes: registries.flatMap((registry) => prefixesOf(registry, kinds, withNamespaceObjects)).toSorted(),
     select: (key) => {
       const object = locateIn(key, registries);
+      // `keys` restricts the selection only if it is given.
       return object !== undefined && ((keys?.has(key) !== false && isSelected(object)) || isNamespaceObject(object))
         ? object
         : undefined;
@@ -62,6 +63,7 @@ function isOfKind(object: ObjectLocation, { plurals, builtIn, group, name }: Kin
   if (name !== undefined && name !== object.name) return false;
   // As in kubectl, a built-in name such as `services` without a group never matches a custom resource.
   if (builtIn !== undefined) return object.kind !== undefined && object.plural === builtIn.plural;
+  // A custom resource has no `kind` in its location. Its group must match only if the user gave one.
   return object.kind === undefined && plurals.includes(object.plural) && (group ?? object.group) === object.group;
 }
 

@@ -27,28 +27,29 @@ export function toServedVersion(object: JsonObject): JsonObject {
  */
 function convertDefinition(spec: JsonObject): void {
   const shared = {
-    schema: take(spec, 'validation'),
-    subresources: take(spec, 'subresources'),
-    additionalPrinterColumns: take(spec, 'additionalPrinterColumns'),
-    selectableFields: take(spec, 'selectableFields'),
+    schema: takeField(spec, 'validation'),
+    subresources: takeField(spec, 'subresources'),
+    additionalPrinterColumns: takeField(spec, 'additionalPrinterColumns'),
+    selectableFields: takeField(spec, 'selectableFields'),
   };
   for (const version of listIn(spec['versions']).map(objectIn)) {
     for (const [name, value] of Object.entries(shared)) {
       if (value !== undefined) version[name] ??= structuredClone(value);
     }
     for (const column of listIn(version['additionalPrinterColumns']).map(objectIn)) {
-      column['jsonPath'] = take(column, 'JSONPath') ?? '';
+      column['jsonPath'] = takeField(column, 'JSONPath') ?? '';
     }
   }
   delete spec['version'];
+  // False is the default in v1.
   if (spec['preserveUnknownFields'] === false) delete spec['preserveUnknownFields'];
   const conversion = objectIn(spec['conversion']);
-  const clientConfig = take(conversion, 'webhookClientConfig');
-  const conversionReviewVersions = take(conversion, 'conversionReviewVersions') ?? [];
+  const clientConfig = takeField(conversion, 'webhookClientConfig');
+  const conversionReviewVersions = takeField(conversion, 'conversionReviewVersions') ?? [];
   if (clientConfig !== undefined) conversion['webhook'] = { clientConfig, conversionReviewVersions };
 }
 
-function take(object: JsonObject, name: string): JsonValue | undefined {
+function takeField(object: JsonObject, name: string): JsonValue | undefined {
   const value = object[name];
   delete object[name];
   return value;

@@ -8,23 +8,24 @@ export function decodeSpecialType(type: string, bytes: Uint8Array): JsonValue | 
 }
 
 const SPECIAL_TYPES: Readonly<Record<string, (bytes: Uint8Array) => JsonValue>> = {
-  'meta.v1.Time': (bytes) => timeOf(bytes, 0),
-  'meta.v1.MicroTime': (bytes) => timeOf(bytes, 6),
-  'resource.Quantity': (bytes) => textOf(scalarsOf(bytes).get(1)),
+  'meta.v1.Time': (bytes) => decodeTime(bytes, 0),
+  'meta.v1.MicroTime': (bytes) => decodeTime(bytes, 6),
+  'resource.Quantity': (bytes) => textOf(readFields(bytes).get(1)),
   'intstr.IntOrString': (bytes) => {
-    const fields = scalarsOf(bytes);
+    const fields = readFields(bytes);
+    // Field 1 is the type, where 1 means a string. Field 2 has the integer, and field 3 the string.
     return fields.get(1) === 1n ? textOf(fields.get(3)) : Number(BigInt.asIntN(32, numberOf(fields.get(2))));
   },
-  'meta.v1.FieldsV1': jsonOf,
-  'runtime.RawExtension': jsonOf,
-  'certificates.v1.ExtraValue': textsOf,
-  'certificates.v1beta1.ExtraValue': textsOf,
+  'meta.v1.FieldsV1': decodeJson,
+  'runtime.RawExtension': decodeJson,
+  'certificates.v1.ExtraValue': decodeStrings,
+  'certificates.v1beta1.ExtraValue': decodeStrings,
 };
 
 /** Decodes a timestamp of seconds (field 1) and nanoseconds (field 2) since 1970. An empty message means that the time is not set. */
-function timeOf(bytes: Uint8Array, decimals: 0 | 6): JsonValue {
+function decodeTime(bytes: Uint8Array, decimals: 0 | 6): JsonValue {
   if (bytes.length === 0) return null;
-  const fields = scalarsOf(bytes);
+  const fields = readFields(bytes);
   const date = new Date(Number(BigInt.asIntN(64, numberOf(fields.get(1)))) * 1000);
   if (Number.isNaN(date.getTime())) throw new RangeError('a time in it is out of range');
   const seconds = date.toISOString().slice(0, -'.000Z'.length);
@@ -34,12 +35,12 @@ function timeOf(bytes: Uint8Array, decimals: 0 | 6): JsonValue {
 }
 
 /** Decodes a message whose field 1 contains JSON as bytes. */
-function jsonOf(bytes: Uint8Array): JsonValue {
-  const raw = scalarsOf(bytes).get(1);
+function decodeJson(bytes: Uint8Array): JsonValue {
+  const raw = readFields(bytes).get(1);
   return raw instanceof Uint8Array && raw.length > 0 ? parseJson(raw) : null;
 }
 
-function textsOf(bytes: Uint8Array): JsonValue {
+function decodeStrings(bytes: Uint8Array): JsonValue {
   const scanner = new ProtoScanner(bytes);
   const texts: string[] = [];
   while (scanner.nextField()) texts.push(textOf(scanner.takeBytes()));
@@ -47,10 +48,11 @@ function textsOf(bytes: Uint8Array): JsonValue {
 }
 
 /** Reads the fields of a message by their number. If a field is repeated, its last value wins. */
-function scalarsOf(bytes: Uint8Array): Map<number, bigint | Uint8Array> {
+function readFields(bytes: Uint8Array): Map<number, bigint | Uint8Array> {
   const scanner = new ProtoScanner(bytes);
   const fields = new Map<number, bigint | Uint8Array>();
   while (scanner.nextField()) {
+    // A tag is the field number times 8, plus the wire type. Type 0 is a varint, and type 2 has a length.
     const number = Math.floor(scanner.tag / 8);
     if (scanner.tag % 8 === 0) fields.set(number, scanner.takeBigInt());
     else if (scanner.tag % 8 === 2) fields.set(number, scanner.takeBytes());

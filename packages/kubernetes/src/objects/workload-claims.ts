@@ -11,6 +11,7 @@ const REPLICAS_MAX = 10_000;
  * `<template>-<set>-<ordinal>`. Source: kubernetes/pkg/controller/statefulset/stateful_set_utils.go.
  */
 export function claimKeysOf(location: ObjectLocation, object: JsonObject): string[] {
+  // Replace the kind's folder in its prefix, as in `/registry/pods/`, with the folder of the claims in the same namespace.
   const folder = location.kindPrefix.replace(/(?<=\/)[^/]+\/$/, `persistentvolumeclaims/${location.namespace}/`);
   const referencedKeys = referencesOf(location, object).flatMap(({ key }) => (key.startsWith(folder) ? key : []));
   if (location.kind !== 'StatefulSet') return referencedKeys;
@@ -29,6 +30,7 @@ export function claimKeysOf(location: ObjectLocation, object: JsonObject): strin
  */
 export function condemningPodOf(claim: JsonObject): string | undefined {
   const [owner, ...others] = factsOf(claim).owners;
+  // The pod of a StatefulSet ends with its ordinal, and its claims end with the name of the pod.
   if (owner?.kind !== 'Pod' || others.length > 0 || !/-\d+$/.test(owner.name)) return undefined;
   return textIn(fieldAt(claim, 'metadata', 'name')).endsWith(`-${owner.name}`) ? owner.name : undefined;
 }

@@ -48,11 +48,13 @@ export async function serveMoment(moment: ServedMoment | LocalizedText, options:
       return send(response, { status: 403, body: api[language], contentType: 'text/plain' }, language);
     }
     const url = new URL(`https://127.0.0.1${request.url}`);
+    // This server has no permissions to check, so it refuses an impersonated access review, and warns about any other impersonation.
     const isImpersonated = headers['impersonate-user'] !== undefined;
     if (isImpersonated && url.pathname.endsWith('reviews')) throw new StatusError('BadRequest', NO_RIGHTS);
     const answer = await api.answer({ method, url, accept: headers.accept ?? '', readBody: () => readBody(request) });
     if (isImpersonated) answer.warnings = [NO_RIGHTS, ...(answer.warnings ?? [])];
     send(response, answer, language);
+    // A watch stays open until the client closes it, or until the timeout that the client has requested.
     if (answer.isWatch !== true) return;
     for (const warning of answer.warnings ?? []) onWatchWarning?.(warning);
     const seconds = Math.min(Number(url.searchParams.get('timeoutSeconds')), WATCH_SECONDS_MAX);
@@ -62,7 +64,7 @@ export async function serveMoment(moment: ServedMoment | LocalizedText, options:
   const server = createServer({ cert: tls.certificate, key: tls.key }, (request, response) => {
     respond(request, response).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
-      else send(response, statusOf(error, language), language);
+      else send(response, errorAnswer(error, language), language);
     });
   });
   // Sockets are tracked here, because `closeAllConnections` misses connections that have not finished their handshake.
@@ -104,7 +106,7 @@ function warningHeader(text: string): string {
   return Buffer.from(`299 - ${JSON.stringify(text.replaceAll(/\p{Cc}/gu, ' '))}`).toString('latin1');
 }
 
-function statusOf(error: unknown, language: keyof LocalizedText): ApiAnswer {
+function errorAnswer(error: unknown, language: keyof LocalizedText): ApiAnswer {
   const { code, reason, text, details } =
     error instanceof StatusError ? error : new StatusError('InternalError', describeError(error));
   const message = text[language];
@@ -116,6 +118,7 @@ async function readBody(request: IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
+    // A body that is too large is still read to its end, but not kept.
     if ((bytes += chunk.length) <= BODY_BYTES_MAX) chunks.push(chunk);
   }
   if (bytes > BODY_BYTES_MAX) throw new StatusError('BadRequest', `the body has more than ${BODY_BYTES_MAX} bytes`);

@@ -7,6 +7,7 @@ const NODES_MAX = 10;
 /** Returns the response to `/version`. An API server does not store its own version in etcd, so a kubelet's version is used instead. */
 export async function readVersion(objects: StoredObjects): Promise<object> {
   let count = 0;
+  // Nodes are stored under their former name, minions.
   for await (const entry of objects.list('minions/')) {
     const gitVersion = 'object' in entry ? new Fields(entry.object).text('status.nodeInfo.kubeletVersion') : '';
     const [, major, minor] = /^v(\d+)\.(\d+)\.\d+/.exec(gitVersion) ?? [];

@@ -38,6 +38,7 @@ export function groupsOf(resources: readonly ServedResource[]): Group[] {
  * lower ones. Source: CompareKubeAwareVersionStrings.
  */
 function compareVersions(left: string, right: string): number {
+  // The weights are the stage, the major number and the number of the alpha or beta. The first that differs decides.
   const weightsOf = (version: string): number[] => {
     const [, major, stage, minor = 0] = VERSION.exec(version) ?? [];
     return major === undefined

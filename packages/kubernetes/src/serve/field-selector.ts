@@ -11,8 +11,10 @@ export interface FieldRequirement {
 
 type Field = readonly [name: string, read: (object: Fields) => string];
 
+/** Defines a selectable field that is read from `path`. `zero` is its value if the object omits it. */
 const field = (name: string, path = name, zero = ''): Field => [name, (object) => object.text(path) || zero];
 const plain = (...names: string[]): Field[] => names.map((name) => field(name));
+/** The fields of an event's object reference, which is stored as `involvedObject` whatever name the API group gives it. */
 const reference = (name: string): Field[] =>
   ['kind', 'namespace', 'name', 'uid', 'apiVersion', 'resourceVersion', 'fieldPath'].map((part) =>
     field(`${name}.${part}`, `involvedObject.${part}`),
@@ -57,19 +59,15 @@ export function builtInFields(plural: string, group: string): SelectableFields {
   return new Map(BUILT_IN[`${plural}.${group}`]);
 }
 
-/**
- * Returns the fields of a custom kind that a field selector may name.
- * @param version An entry of `spec.versions` in a CustomResourceDefinition.
- */
+/** Returns the fields of a custom kind that a field selector may name. `version` is an entry of `spec.versions` in its CRD. */
 export function customFields(version: Fields): SelectableFields {
+  // A JSON path begins with a dot, which the field's name does not have.
   return new Map(version.texts('selectableFields', 'jsonPath').map((path) => field(path.slice(1))));
 }
 
-/**
- * Parses `status.phase!=Running,spec.nodeName=a`. A backslash escapes a comma, an equals sign or itself in a value.
- * @throws StatusError
- */
+/** Parses `status.phase!=Running,spec.nodeName=a`, or throws StatusError. A backslash escapes `,`, `=` or itself in a value. */
 export function parseFieldSelector(selector: string): FieldRequirement[] {
+  // Split at the commas that are not escaped. Each term is a name, an operator, and a value without a bare `=`.
   return (selector.match(/(?:\\.|[^,])+/gs) ?? []).map((term) => {
     const [, name, operator, value] = /^(.*?)(!=|==?)((?:\\[\\,=]|[^\\=])*)$/s.exec(term) ?? [];
     if (name === undefined || value === undefined) {

@@ -57,11 +57,11 @@ export class MomentApi {
   async answer(request: ApiRequest): Promise<ApiAnswer> {
     const [root = '', ...rest] = segmentsOf(request.url);
     const isApi = root === 'api' || root === 'apis';
+    // The core group is at `/api/<version>`, and the others are at `/apis/<group>/<version>`.
     const versionLength = root === 'api' ? 1 : 2;
     const apiVersion = rest.slice(0, versionLength).join('/');
     const target = targetOf(isApi ? rest.slice(versionLength) : []);
-    // Check the subresource before the HTTP method. Clients use POST for `exec` and similar subresources. Checking the method first would
-    // reject these requests as writes, which would be a misleading reason.
+    // Check the subresource before the method. Clients use POST for `exec`, and rejecting that as a write would be misleading.
     if (LIVE_SUBRESOURCES.has(target.subresource ?? '')) throw neverStored(`${target.plural}/${target.subresource}`);
     if (request.method !== 'GET') return await this.#review(request);
     if (root === 'version') return json(await readVersion(this.#moment.objects));
@@ -79,6 +79,7 @@ export class MomentApi {
     return await this.#read(apiVersion, target, request);
   }
 
+  /** Answers a request other than GET. Only access reviews are allowed, and every write is refused. */
   async #review({ method, url, readBody }: ApiRequest): Promise<ApiAnswer> {
     const refusal = readOnly(this.#moment.name);
     const reason = refusal[this.#language];
@@ -95,6 +96,7 @@ export class MomentApi {
     );
     const isAggregated = accept.replaceAll(' ', '').split(',').includes(AGGREGATED_TYPE);
     const warnings = name === undefined ? omissions.warnings : [];
+    // `/api` and `/apis` list the groups. A longer path describes one group or one of its versions.
     if (version === undefined && (name ?? '') === '') {
       if (isAggregated) return { ...json(aggregatedDiscovery(groups)), contentType: AGGREGATED_TYPE, warnings };
       if (name === '') return json({ kind: 'APIVersions', versions: ['v1'], serverAddressByClientCIDRs: [] });
@@ -150,6 +152,7 @@ export class MomentApi {
     if (query.get('resourceVersionMatch') === 'Exact' && query.get('resourceVersion') !== resourceVersion) {
       throw new StatusError('Expired', `only the resource version ${resourceVersion} is served`);
     }
+    // Without a limit this is 0, which the count of items never equals.
     const limit = Number(query.get('limit'));
     const items: string[] = [];
     for await (const entry of selectEntries(this.#moment.objects, collection, omissions)) {
@@ -166,6 +169,7 @@ export class MomentApi {
   async #watch(collection: Collection, form: ObjectForm, omissions: Omissions): Promise<string> {
     const { query, resource } = collection;
     const sendInitialEvents = query.get('sendInitialEvents');
+    // Without `sendInitialEvents`, a watch begins with the existing objects only if it names no resource version, or 0.
     const sendsObjects =
       sendInitialEvents === null ? ['', '0'].includes(query.get('resourceVersion') ?? '') : isSet(sendInitialEvents);
     const events: string[] = [];
@@ -190,6 +194,7 @@ type Target = Record<'namespace' | 'plural' | 'name' | 'subresource', string | u
 
 /** Reads `[namespaces/<namespace>/]<plural>[/<name>[/<subresource>]]`. */
 function targetOf(segments: readonly string[]): Target {
+  // `namespaces/<name>`, also with `/status` or `/finalize`, is the Namespace object itself.
   const isNamespaced = segments[0] === 'namespaces' && !['status', 'finalize', undefined].includes(segments[2]);
   const [plural, name, subresource] = segments.slice(isNamespaced ? 2 : 0);
   return { namespace: isNamespaced ? segments[1] : undefined, plural, name, subresource };
