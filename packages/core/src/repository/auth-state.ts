@@ -37,10 +37,7 @@ export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManif
   return { ...(asOf === undefined ? {} : { asOf }), ...(authEnabled === undefined ? {} : { authEnabled }) };
 }
 
-/**
- * Warns if etcd's users changed after this full snapshot was taken. The evidence comes from a later snapshot of the same timeline, or from
- * the writer record.
- */
+/** Warns if a later snapshot of the timeline, or a writer record, shows that etcd's users changed after this full snapshot. */
 export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: readonly WriterRecord[]): Warning[] {
   const { timeline, manifest } = full;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];

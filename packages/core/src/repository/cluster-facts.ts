@@ -35,16 +35,11 @@ interface Sample {
   compactRevision: number;
   databaseBytes: number;
   quotaBytes: number | undefined;
-  /**
-   * Whether a later sample of the member exists. It is false for a full snapshot from a version of etcd-ops that did not sample members.
-   */
+  /** Whether a later sample exists. It is false for a full snapshot from a version of etcd-ops that did not sample members. */
   isFollowed: boolean;
 }
 
-/**
- * Caches the list of facts records for each listing of the backups. The cache ensures that a restore uses the same records when it runs as
- * when it was planned.
- */
+/** Caches the list of facts records for each inventory, so that a restore runs with the same records as it was planned with. */
 // `position` is the timeline and revision of the last call.
 const listingCache = new WeakMap<Inventory, { position: string; entries: FactsEntry[] }>();
 

@@ -36,10 +36,7 @@ export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 
 const RECEIPT = recordKind('receipt', receiptSchema);
 
-/**
- * Returns the object key of a copy receipt. If `destination` is given, the key is for the receipt in the source store. Otherwise it is for
- * the receipt in the secondary store.
- */
+/** Returns the key of a copy receipt: the one in the source store if `destination` is given, and otherwise the one in the copy. */
 export function receiptKey(cluster: string, destination?: string): string {
   return `${clusterPrefix(cluster)}receipt/${destination === undefined ? 'received' : `sent-${destination}`}.json`;
 }

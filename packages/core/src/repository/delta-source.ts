@@ -14,10 +14,7 @@ export interface OpenDeltaOptions {
   /** Keys to decrypt deltas; not needed for unencrypted ones. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
-  /**
-   * If true, the whole object is downloaded with one request. If false, its parts are downloaded on demand. By default, only small objects
-   * are downloaded whole.
-   */
+  /** Whether to download the object with one request, instead of in parts on demand. By default, only small objects are read whole. */
   isWhole?: boolean | undefined;
 }
 

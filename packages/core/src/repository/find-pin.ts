@@ -35,10 +35,7 @@ export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord
   });
 }
 
-/**
- * Finds the pin whose name the user has typed instead of a time or a revision.
- * @throws EtcdOpsError USAGE, which lists the names of the existing pins.
- */
+/** Finds the pin whose name the user has typed instead of a time or a revision. The error lists the names of the existing pins. */
 export function requirePin(pins: Pins, word: string): PinRecord {
   const pin = findPin(pins, word);
   if (pin !== undefined) return pin;

@@ -9,10 +9,7 @@ import type { PinRecord } from './retention-records.ts';
 
 /** A data loss in the cluster that an operator should know about before retention deletes the backups of the old state. */
 export interface LostState {
-  /**
-   * What was lost. `keys` means that more than half of the keys, or their history, are gone. `cluster` means that a different cluster
-   * responds at the endpoints.
-   */
+  /** `keys` means that more than half of the keys, or their history, are gone. `cluster` means that a different cluster responds. */
   what: 'keys' | 'cluster';
   /**
    * `before` is the cluster's state before the loss: the pinned end of the old timeline, or else the last full snapshot before the loss.

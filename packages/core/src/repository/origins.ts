@@ -1,16 +1,10 @@
 import type { Origin } from './full-manifest.ts';
 import type { FullEntry, TimelineInventory } from './inventory.ts';
 
-/**
- * The smallest revision bump that `planSafeBump` makes. It equals one minute of writes at 100,000 revisions per second. `planSafeBump`
- * always bumps to a multiple of 1,000.
- */
+/** The smallest bump that `planSafeBump` makes: one minute at 100,000 revisions per second. It always bumps to a multiple of 1,000. */
 const SAFE_BUMP_MIN = 6_000_000;
 const SAFE_BUMP_STEP = 1_000;
-/**
- * A jump in revisions by a multiple of this number is taken to be a manual revision bump. Operators bump by round numbers, such as the
- * 1,000,000,000 in etcd's guide.
- */
+/** A jump by a multiple of this counts as a manual bump. Operators use round numbers, such as the 1,000,000,000 in etcd's guide. */
 const ROUND_BUMP_STEP = 100_000;
 
 /**

@@ -12,10 +12,7 @@ import { asSpoolDamage } from './read-back.ts';
 const SLACK_BYTES = 4 * 1024 * 1024;
 
 interface PackBehindOptions extends PackOptions {
-  /**
-   * The size limit of the compressed file, as a fraction of the bytes read. The file is deleted if it exceeds the limit, or would use
-   * reserved disk space.
-   */
+  /** The size limit as a fraction of the bytes read. The packed file is deleted if it exceeds this, or would use reserved disk space. */
   shareMax?: number | undefined;
 }
 

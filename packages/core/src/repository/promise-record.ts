@@ -26,10 +26,7 @@ const promiseRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('promise'),
-    /**
-     * For each timeline, the revisions that should be restorable. Up to the revision `through`, they are listed in `spans`. After it, they
-     * include all captured revisions.
-     */
+    /** For each timeline, the revisions up to `through` that should be restorable are in `spans`. All captured later ones should be too. */
     timelines: z.array(z.object({ timeline: timelineField(), through: countField() })),
     spans: z.array(z.object({ timeline: timelineField(), from: revisionField(), to: revisionField() })),
     /** The full snapshots that the retention policy keeps. If one is lost, the policy determines how long the loss is reported. */

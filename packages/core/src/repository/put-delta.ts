@@ -22,10 +22,7 @@ export interface PutDeltaOptions {
 }
 
 export interface StoredDelta {
-  /**
-   * `same-rows` means that a delta with the same rows already existed, so this delta's lease records were not stored. That outcome occurs
-   * only with the option `settle`.
-   */
+  /** `same-rows` occurs only with `settle`. A delta with the same rows existed, so this delta's lease records were not stored. */
   outcome: 'created' | 'equal' | 'same-rows';
   /** The object key under which the delta is stored. It can differ from the requested key only if the `settle` option is set. */
   key: string;

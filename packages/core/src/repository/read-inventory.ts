@@ -368,10 +368,7 @@ class InventoryBuilder {
     };
   }
 
-  /**
-   * Reads and decodes one object. Returns undefined if the object was removed since the listing, or is damaged. Damage is added to the
-   * inventory.
-   */
+  /** Returns undefined if the object was removed since the listing, or is damaged. Damage is added to the inventory. */
   async #tryDecode<T>(key: string, decode: () => Promise<T>): Promise<T | undefined> {
     try {
       return await decode();

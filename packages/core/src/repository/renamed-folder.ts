@@ -39,10 +39,7 @@ export function formerName(
     : undefined;
 }
 
-/**
- * Updates a record after its repository folder was renamed, so that it uses the current cluster name. Object keys inside pins, holds and
- * verification results are updated too.
- */
+/** Gives a record the current cluster name after its repository folder was renamed. Object keys inside it are updated too. */
 export function inPresentFolder<T extends { cluster: string }>(key: string, record: T): T {
   const cluster = decodeClusterName(key.slice(0, key.indexOf('/')));
   if (cluster === undefined || cluster === record.cluster) return record;

@@ -16,10 +16,7 @@ import { compareDigests } from './compare-digests.ts';
 import { readRuns, rowsFrom, rowsOfRun, type Row, type Run } from './read-backlog.ts';
 
 export interface BacklogComparison {
-  /**
-   * The cluster whose captured changes are compared with its backups. The backup store is opened only if some of these changes are not
-   * recorded as uploaded.
-   */
+  /** The cluster whose captured changes are compared. Its store is opened only if some of them are not recorded as uploaded. */
   cluster: ClusterSpec;
   /** Loads the keys for encrypted backups. */
   identities?: (() => Promise<Identities | undefined>) | undefined;

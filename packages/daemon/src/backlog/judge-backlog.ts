@@ -45,10 +45,7 @@ export function isReplaced(verdict: BacklogVerdict | undefined): boolean {
   return verdict === 'covered' || verdict === 'contradicts';
 }
 
-/**
- * Compares the backlog with the backups, without etcd or a decryption key. If `upTo` is given, later changes are ignored.
- * @throws EtcdOpsError BUS_..., STORE_..., CANCELLED.
- */
+/** Compares the backlog with the backups, without etcd or a decryption key. If `upTo` is given, later changes are ignored. */
 export async function judgeBacklog(backlog: Backlog, upTo?: BacklogEnd): Promise<BacklogVerdict> {
   const { bus, store, cluster, signal } = backlog;
   const position = await readPosition(backlog);

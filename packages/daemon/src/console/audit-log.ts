@@ -14,9 +14,7 @@ export interface AuditLogOptions {
 /** Repeats of the same read are recorded only once within this time, because a page reloads its value every few seconds. */
 const REPEATED_MS = 600_000;
 const REMEMBERED_READS_MAX = 1_000;
-/**
- * Matches read-only actions. The search in values (`/value-keys`) is read-only too. It uses POST only to keep the search text out of URLs.
- */
+/** Matches read-only actions, including the search in values (`/value-keys`), which uses POST only to keep its text out of URLs. */
 const READS = /^GET |\/value-keys$/;
 
 /**

@@ -8,10 +8,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
-/**
- * The console's permissions for a daemon's clusters, and the flags for the commands that the console suggests. The CLI supplies this
- * object.
- */
+/** The console's permissions for a daemon's clusters, and the flags for the commands that it suggests. The CLI supplies them. */
 export interface ClusterAccess {
   /** Returns whether users of the web console may write to a cluster. */
   mayWrite: (cluster: string) => boolean;
@@ -25,10 +22,7 @@ export interface ClusterAccess {
 
 export interface DaemonClustersOptions extends ClusterAccess {
   bus: Bus;
-  /**
-   * Returns a cluster's spec. The spec decides where certificates and passwords are sent, so it must come from a daemon that runs as the
-   * same OS user.
-   */
+  /** The spec decides where certificates and passwords are sent, so it must come from a daemon that runs as the same OS user. */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
   /** Whether the console connects to this cluster's live etcd. Otherwise it shows only the backups. */
   reaches: (cluster: string) => boolean;

@@ -23,10 +23,7 @@ export interface BesideDaemonOptions extends Pick<GatewayOptions, 'savedFlags'> 
   signal: AbortSignal;
 }
 
-/**
- * Timeout for connecting to NATS and for getting the first list of clusters. The list comes from the restorer service, which may still be
- * starting.
- */
+/** Timeout for connecting to NATS, and for getting the first list of clusters from the restorer, which may still be starting. */
 const START_MS = 60_000;
 
 /** Serves the console in the daemon's process, until the signal is aborted. */

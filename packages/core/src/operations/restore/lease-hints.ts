@@ -8,16 +8,10 @@ import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-s
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/**
- * The maximum number of deltas, and of lease objects, that are searched for missing lease TTLs. Assuming a TTL is better than delaying the
- * restore.
- */
+/** The maximum number of deltas, and of lease objects, to search for TTLs. Assuming a TTL is better than delaying the restore. */
 const HINT_OBJECTS_MAX = 200;
 
-/**
- * The backup files to search for lease TTLs. They are not among the files being restored. The files nearest to the restored revision come
- * first.
- */
+/** Backups that are not being restored, but may have lease TTLs. Those nearest to the restored revision come first. */
 export interface LeaseHintSources {
   deltas: readonly DeltaEntry[];
   leases: readonly LeaseEntry[];

@@ -70,10 +70,7 @@ export class MemberStages {
     }
   }
 
-  /**
-   * Writes a receipt, with the ID and result of the restore, into each directory. If this process is killed, `finishKilledRestore` reads
-   * it.
-   */
+  /** Writes the restore's ID and result into each directory. If this process is killed, `finishKilledRestore` reads them. */
   async sign(receipt: Receipt): Promise<void> {
     for (const { data } of this.members) await writeReceipt(data.content, receipt);
   }
@@ -98,10 +95,7 @@ export class MemberStages {
     for (const { data } of this.members) await data.publish();
   }
 
-  /**
-   * Deletes the working directories after the members' directories were moved to their final paths. Returns a warning for each working
-   * directory that could not be deleted.
-   */
+  /** Deletes the working directories after `publish`. Returns a warning for each one that could not be deleted. */
   async close(): Promise<Warning[]> {
     const warnings: Warning[] = [];
     for (const stage of this.#stages()) {
@@ -132,10 +126,7 @@ export class MemberStages {
   }
 }
 
-/**
- * Deletes the WAL of a restore that was killed after it moved the WAL into place, but before it moved the data directory. No etcd can have
- * used that WAL.
- */
+/** Deletes the WAL of a restore that was killed between moving the WAL and moving the data directory. No etcd can have used it. */
 async function removeUnusedWal(marker: Partial<StageMarker>, walDir: string | undefined): Promise<void> {
   const note = marker.note;
   if (walDir === undefined || note === undefined) return;

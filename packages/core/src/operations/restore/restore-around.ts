@@ -29,10 +29,7 @@ export interface RestoreAroundOptions extends Omit<RestorePlannedOptions, 'plan'
   restoreTo: RestoreTarget;
   /** If true, `latest` means the newest restorable state, even if the listing shows that later revisions were captured. */
   allowOlder?: boolean | undefined;
-  /**
-   * Bumps the revision above every revision that a watch client of the old cluster can have seen. This option cannot be combined with
-   * `bumpRevision`.
-   */
+  /** Bumps the revision above any that a watch client of the old cluster can have seen. It cannot be combined with `bumpRevision`. */
   safeBump?: boolean | WantedSafeBump | undefined;
 }
 
@@ -174,10 +171,7 @@ export function refusePartialBump(
   });
 }
 
-/**
- * Plans the restore of the same state again, without the damaged objects. If the user requested a snapshot by name, no other snapshot is
- * used.
- */
+/** Plans the same restore again, without the damaged objects. A snapshot that the user requested by name is not replaced. */
 function planWithout(
   { inventory, isFixed }: RestorePlannedOptions,
   exclude: ReadonlySet<string>,

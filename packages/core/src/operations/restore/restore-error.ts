@@ -13,10 +13,7 @@ interface FailedRestore {
   forecast: () => Promise<Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>>;
 }
 
-/**
- * Converts an error that occurred during a restore into an error for the user. For a file system error, the message names the restore's
- * target directories.
- */
+/** Converts the error of a restore into one for the user. For a file system error, the message names the target directories. */
 export async function restoreError(thrown: unknown, { dataDirs, signal, forecast }: FailedRestore): Promise<unknown> {
   const error = firstFailure(thrown);
   if (signal?.aborted === true) {

@@ -40,10 +40,7 @@ export interface RestoredStore {
 export interface RestoreOptions {
   store: ObjectStore;
   plan: RestorePlan;
-  /**
-   * The list of backups from which the restore plan was made. It provides the recorded information about the cluster, and the revision
-   * times that `keepHistory` needs.
-   */
+  /** The inventory from which the plan was made. It has the cluster's recorded facts, and the times that `keepHistory` needs. */
   inventory?: Inventory | undefined;
   /** How much history to keep. The default is the history that the cluster had. */
   keepHistory?: KeepHistory | undefined;
@@ -58,10 +55,7 @@ export interface RestoreOptions {
   /** All members of the new cluster. The list must be the same on every host. */
   initialCluster: readonly MemberSpec[];
   token: string;
-  /**
-   * The cluster and member IDs, for an in-place restore of a cluster whose token is unknown. By default, they are derived from the members
-   * and the token.
-   */
+  /** The cluster and member IDs, for an in-place restore with an unknown token. By default, the members and the token give them. */
   membership?: Membership | undefined;
   /** The raft term of the restored log, which the first election increments. The default is the same as in etcd's own restore. */
   raftTerm?: number | undefined;
@@ -106,25 +100,16 @@ export interface RestoreOptions {
   hashKv?: boolean;
   /** Whether the result is synced to disk, so that it survives a power failure; default: true. A cache turns this off to save time. */
   isDurable?: boolean | undefined;
-  /**
-   * Creates the database as an overlay on a local full snapshot (`lower` in the report). This is only for temporary use, because etcd
-   * cannot start from it.
-   */
+  /** Creates a temporary overlay on a local full snapshot (`lower` in the report). etcd cannot start from such a database. */
   isLayered?: boolean | undefined;
-  /**
-   * A full snapshot that was already fetched. If it was copied out of the store, the copy must be on the same file system as the first
-   * entry of `dataDirs`.
-   */
+  /** A full snapshot that was already fetched. If it is a copy, it must be on the same file system as the first of `dataDirs`. */
   unpacked?: UnpackedFull | undefined;
   /**
    * Called with the local full snapshot on which an overlay database is based (see `isLayered`), before any deltas are appended. It is
    * called only if the restored database keeps all rows of that snapshot.
    */
   onLower?: ((lower: LowerFile) => void) | undefined;
-  /**
-   * The receipt to write into the directories. It records the ID and result of this restore for `isBeingRestored` and
-   * `finishKilledRestore`.
-   */
+  /** The receipt to write into the directories, with this restore's ID and result for `isBeingRestored` and `finishKilledRestore`. */
   receipt?: WantedReceipt<BuiltReport> | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: (phase: RestorePhase, bytesDone: number, bytesTotal: number) => void;

@@ -12,10 +12,7 @@ export interface SafeBumpOptions {
   lagMsMin?: number | undefined;
 }
 
-/**
- * A revision bump, with the figures from which it was computed. The bumped revision is higher than any revision that a watch client of the
- * old cluster can have seen.
- */
+/** A bump beyond any revision that a watch client of the old cluster can have seen, with the figures from which it was computed. */
 export interface SafeBump {
   /** Value for `bumpRevision`. */
   by: number;

@@ -8,25 +8,16 @@ import { keepTouched } from '../../base/keep-touched.ts';
 import { tryReadJson } from '../../base/lenient-json.ts';
 import { pidNamespaceId, processStart } from '../../base/process-start.ts';
 
-/**
- * The name of the marker file, which identifies the process that owns a working directory. A restore builds its result in such a directory
- * (`work` below).
- */
+/** The file that identifies the process that owns a working directory (`work` below), in which a restore builds its result. */
 export const MARKER = 'etcd-ops-restore.json';
 
 /** Heartbeat interval of a running restore. */
 const HEARTBEAT_MS = 2_000;
-/**
- * A restore counts as dead if it has written no heartbeat for this long. The time allows for several heartbeat intervals, and for a slow
- * disk that blocks the process.
- */
+/** A restore counts as dead after this long without a heartbeat. That allows for several intervals, and for a slow disk. */
 const SILENCE_MS = 15_000;
 /** How many times a heartbeat is checked while waiting for it. */
 const POLLS = 30;
-/**
- * Caches the last heartbeat of each restore process that was found to be dead. That process is checked again only if it writes a newer
- * heartbeat.
- */
+/** The last heartbeat of each restore that was found to be dead. That restore is checked again only after a newer heartbeat. */
 const deadHeartbeats = new Map<string, number>();
 
 /** The content of the marker file. It identifies the owning process, and has the data that `StageLock.note` added. */
@@ -154,10 +145,7 @@ function heartbeatFileName(id: string): string {
   return `${MARKER}.${id}`;
 }
 
-/**
- * Returns the modification time of a file. It opens the file, because only then does a network file system refresh the attributes from the
- * server.
- */
+/** Opens the file to read its time, because only then does a network file system refresh the attributes from the server. */
 async function modifiedMs(path: string): Promise<number | undefined> {
   try {
     await using file = await open(path);

@@ -14,10 +14,7 @@ const activeTargets = new Set<string>();
 
 interface PrepareOptions {
   request?: string | undefined;
-  /**
-   * Called if a killed restore left files in this working directory, before they are removed. It receives the content of that restore's
-   * marker file.
-   */
+  /** Called with the marker of a killed restore that left files in this working directory, before those files are removed. */
   onStale?: (marker: Partial<StageMarker>) => Promise<void>;
   signal?: AbortSignal | undefined;
 }
@@ -113,10 +110,7 @@ export class StagedDirectory {
     return undefined;
   }
 
-  /**
-   * Takes over the working directory of a restore that appears to be dead. If that restore is in fact still running, it notices that it has
-   * lost the directory.
-   */
+  /** Takes over the working directory of a restore that appears to be dead. If that restore is still running, it notices the loss. */
   async takeOver(request: string): Promise<void> {
     const { note } = await readMarker(this.#work);
     const lock = new StageLock(this.#work, request);
@@ -171,10 +165,7 @@ export class StagedDirectory {
     await syncDirectory(dirname(to));
   }
 
-  /**
-   * Deletes the working directory. If `publish` has moved the content to the target, the target stays. Otherwise the content is deleted
-   * too.
-   */
+  /** Deletes the working directory, with the content unless `publish` has moved it to the target. */
   async close(): Promise<void> {
     try {
       await rm(this.content, { recursive: true, force: true });

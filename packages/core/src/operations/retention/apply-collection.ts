@@ -47,10 +47,7 @@ export interface CollectionReport {
 export interface ApplyCollectionOptions extends CollectionOptions {
   /** Called when all objects that one `RetentionDecision` covers have been deleted. */
   onRemoved?: (decision: RetentionDecision) => void;
-  /**
-   * Deletes the temporary files and incomplete uploads of killed processes, and returns their number. By default, the store's built-in
-   * cleanup is used.
-   */
+  /** Deletes the temporary files and incomplete uploads of killed processes, and counts them. The default is the store's own cleanup. */
   sweep?: () => Promise<number>;
 }
 

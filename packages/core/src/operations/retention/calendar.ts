@@ -4,10 +4,7 @@ import type { CalendarPeriod } from './policy.ts';
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-/**
- * Assigns sequence numbers to the hours, days, weeks, months and years of one time zone. Times in the same period get the same number, and
- * later periods get higher numbers.
- */
+/** Numbers the hours, days, weeks, months and years of one time zone. Later periods get higher numbers. */
 export class Calendar {
   readonly #offsetAt: (timeMs: number) => number;
 

@@ -74,10 +74,7 @@ export function keptChains(
   );
 }
 
-/**
- * The keys of the full snapshots that must be kept, grouped by reason. `wanted` maps each snapshot that the policy selects to a description
- * of the rule that selects it.
- */
+/** The keys of the full snapshots that must be kept, by reason. `wanted` maps each that the policy selects to its rule's description. */
 interface RequiredFulls {
   newest: string | undefined;
   /** The newest full snapshot that has not failed a verification. */

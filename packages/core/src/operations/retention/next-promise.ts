@@ -71,10 +71,7 @@ export function nextPromise(
   return promiseOf(inventory, [...left, ...unknown, ...intersect(lost, policySpans)], keptFulls);
 }
 
-/**
- * Returns the full snapshots to which the retention rules are applied, in inventory order. They include lost snapshots that are still in
- * the recorded restorable range.
- */
+/** Returns the full snapshots to which the rules apply, in inventory order. They include lost ones that the promise still lists. */
 function countedFulls({ timelines, promise }: Inventory, lost: readonly Span[]): PromiseRecord['fulls'] {
   const present = timelines
     .flatMap(({ fulls }) => fulls)

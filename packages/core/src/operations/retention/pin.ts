@@ -44,10 +44,7 @@ export interface PinOptions {
   /** Set if etcd-ops created the pin to protect the state just before a mass deletion of keys. The value is the ID of that deletion. */
   deletion?: string;
   dispute?: PinRecord['dispute'];
-  /**
-   * The keys that decrypt deltas. Without them, a time can be resolved to a revision only as precisely as the times in the object names
-   * allow.
-   */
+  /** The keys that decrypt deltas. Without them, a time is resolved only as precisely as the object names allow. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
 }

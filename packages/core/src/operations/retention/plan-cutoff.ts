@@ -247,10 +247,7 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   };
 }
 
-/**
- * Returns the list of backups as it will be after the old data has been removed from the remaining objects. It is used to preview what
- * stays restorable.
- */
+/** Returns the inventory as it will be after the rewrites, to preview what stays restorable. */
 function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff: Cutoff): Inventory {
   const fulls = rebuild.map(({ source, revision, compactAt }) => ({
     ...source,

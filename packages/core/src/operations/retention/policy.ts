@@ -1,7 +1,4 @@
-/**
- * A rule that selects full snapshots to keep. A snapshot is kept if any rule selects it. Hours, days and longer periods are calendar
- * periods, not durations.
- */
+/** Selects full snapshots to keep. One rule is enough to keep a snapshot. Hours, days and so on are calendar periods, not durations. */
 export type RetentionRule =
   /** Keeps all full snapshots, and never deletes anything. */
   | { kind: 'always' }
@@ -11,10 +8,7 @@ export type RetentionRule =
   | { kind: 'each'; period: CalendarPeriod; count: number }
   /** Keeps the snapshots that are at most `durationMs` older than the newest backup. */
   | { kind: 'within'; durationMs: number }
-  /**
-   * Keeps hourly snapshots for today, daily ones for a week and weekly ones for a month, in UTC, like etcd-backup-restore
-   * (`exponential.ts`).
-   */
+  /** Keeps hourly snapshots for today, daily ones for a week and weekly ones for a month, in UTC (see `exponential.ts`). */
   | { kind: 'exponential' };
 
 export const CALENDAR_PERIODS = ['hour', 'day', 'week', 'month', 'year'] as const;

@@ -93,10 +93,7 @@ async function hasOtherHalf(store: ObjectStore, key: string): Promise<boolean> {
   return (await store.stat(parsed.kind === 'full' ? manifestKey(key) : parsed.fullKey)) !== undefined;
 }
 
-/**
- * Checks whether the full snapshot that these host files belong to exists. `etcd-ops copy` may have brought it back since the deletion was
- * planned.
- */
+/** Returns whether the full snapshot of these host files exists. `etcd-ops copy` may have brought it back since the plan was made. */
 async function hasFull(store: ObjectStore, facts: HostFilesKeyFacts): Promise<boolean> {
   const { folder, full } = hostFilesFolder(facts);
   // The objects of the snapshot have names that begin with `<full>.`, so they come first in this listing.

@@ -17,10 +17,7 @@ export interface StageOptions {
    * marked. Within this time, that reader must finish, or write a hold.
    */
   graceMs: number;
-  /**
-   * True if the store is too full to write the marks that announce a deletion. Objects are then deleted without a mark, unless a reader has
-   * a hold on them.
-   */
+  /** True if the store is too full to write marks. Objects are then deleted without a mark, unless a reader has a hold on them. */
   needsNoMark?: boolean;
 }
 
@@ -105,10 +102,7 @@ function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   return retry;
 }
 
-/**
- * Returns the latest of the times, or undefined if any time is missing. A full snapshot can be deleted only when all of its remaining
- * objects are marked.
- */
+/** Returns the latest time, or undefined if any is missing. A full snapshot is deleted only when all of its objects are marked. */
 function latest(times: readonly (number | undefined)[]): number | undefined {
   let last = 0;
   for (const time of times) {

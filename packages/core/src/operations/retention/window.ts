@@ -101,20 +101,14 @@ function bordersOf(
   return { ...(entry === undefined ? {} : { entry }), ...(before === undefined ? {} : { before }) };
 }
 
-/**
- * Returns the revision at which the point-in-time recovery window begins, or Infinity if the window is empty. Revisions of unknown age
- * count as inside the window.
- */
+/** Returns the revision at which the window begins, or Infinity if it is empty. Revisions of unknown age count as inside it. */
 function firstRevisionOf(entry: Point | undefined, before: Point | undefined): number {
   if (before === undefined) return entry === undefined ? Infinity : 0;
   // Begin at the last point before the window, or earlier if the first delta inside the window begins earlier.
   return Math.min(before.revision, (entry?.delta?.first ?? Infinity) - 1);
 }
 
-/**
- * Selects the first full snapshot in each span (subdivision) of the point-in-time window. The spans are aligned to the Unix epoch, so that
- * later runs select the same snapshots.
- */
+/** Selects the first full snapshot in each span of the window. Spans are aligned to the Unix epoch, so that later runs agree. */
 function firstOfSpans(
   fulls: readonly FullEntry[],
   { from, startMs, spanMs }: { from: number; startMs: number; spanMs: number },

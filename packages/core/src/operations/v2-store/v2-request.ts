@@ -23,10 +23,7 @@ export interface V2Request {
 const METHODS: ReadonlySet<string> = new Set(['PUT', 'POST', 'DELETE', 'SYNC']);
 const NS_PER_MS = 1_000_000n;
 
-/**
- * Returns the v2 request in a raft entry, or undefined if there is none. The request is either the whole entry, or field 2 of an
- * InternalRaftRequest.
- */
+/** Returns the v2 request in a raft entry, if any. It is either the whole entry, or field 2 of an InternalRaftRequest. */
 export function readV2Request(data: Buffer): V2Request | undefined {
   const fields = fieldsOf(data);
   const direct = requestOf(fields);

@@ -28,10 +28,7 @@ const POSTED_NAME_DIGITS = 20;
 /** The v2 store of etcd 3.4 and 3.5, with the rules of server/etcdserver/api/v2store/store.go. A refused write changes nothing. */
 export class V2Tree {
   readonly #root: Node = newDirectory(0);
-  /**
-   * The v2 index, which every successful write increments. A key that POST creates gets this index as its name, and clients use the index
-   * in conditional writes.
-   */
+  /** The v2 index, which every successful write increments. POST names a new key after it, and conditional writes compare it. */
   #index = 0;
 
   constructor() {

@@ -74,10 +74,7 @@ export class RowComparison {
     return block.main(row) <= this.#range.compactRevision;
   }
 
-  /**
-   * Compares, in one operation, as many rows as the current bbolt leaf and the delta's block both have left. Single rows are compared only
-   * to locate a difference.
-   */
+  /** Compares all rows that the leaf and the block both have left at once. Single rows are compared only to locate a difference. */
   #compareMany(block: RowBlock, row: number, to: number): number {
     const leaf = this.#leaf;
     if (leaf === undefined || !leaf.contiguous) return this.#compareOne(block, row);
@@ -156,10 +153,7 @@ export class RowComparison {
   }
 }
 
-/**
- * Returns whether the entries in a bbolt leaf and in a delta's block begin and end at the same offsets. Only then do equal bytes mean equal
- * entries.
- */
+/** Returns whether the rows in a leaf and in a block begin and end at the same offsets. Only then do equal bytes mean equal rows. */
 function hasSameOffsets(leaf: LeafView, entry: number, block: RowBlock, row: number, count: number): boolean {
   const shift = leaf.keyOffset(entry) - block.offsets[row]!;
   for (let index = 0; index < count; index++) {

@@ -4,10 +4,7 @@ import { describeGap } from '../../repository/planning/not-restorable.ts';
 import { groupDoubts } from '../../repository/proofs/proof-doubts.ts';
 import type { Finding } from './verify-report.ts';
 
-/**
- * Returns the problems that `verify` can find from the repository's listing and manifests alone. If `timeline` is given, only that timeline
- * is checked.
- */
+/** Returns the problems that the listing and the manifests alone show. If `timeline` is given, only that timeline is checked. */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
   const isSelected = (candidate: { timeline: number }): boolean =>
     timeline === undefined || candidate.timeline === timeline;

@@ -41,10 +41,7 @@ export interface ProveChainOptions {
    * revision that `comparedCompaction` returns.
    */
   hashesOfFulls?: readonly ExpectedHash[] | undefined;
-  /**
-   * The database file of `full`, if it was already fetched. The test restore does not change this file, because it writes changed pages to
-   * a separate file.
-   */
+  /** The database file of `full`, if it was already fetched. It is not changed, because changed pages go to a separate file. */
   unpacked?: UnpackedFull | undefined;
   /** Hashes from the running cluster. */
   witnesses?: readonly ExpectedHash[];

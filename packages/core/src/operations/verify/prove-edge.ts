@@ -178,10 +178,7 @@ async function compareSpan(
   return await describeDifference(comparison.difference, deltas, options);
 }
 
-/**
- * Adds the delta's object name to any error from reading its blocks. The full snapshot is read at the same time, so it would otherwise be
- * unclear which file caused the error.
- */
+/** Adds the delta's name to an error from reading its blocks, to tell it from an error of the snapshot that is read alongside. */
 async function* withObjectKeyInErrors(key: string, blocks: AsyncIterable<RowBlock>): AsyncGenerator<RowBlock> {
   try {
     yield* blocks;

@@ -23,10 +23,7 @@ export interface RehearsedRestore extends Pick<
  * implementation, because this package cannot run or contact etcd.
  */
 export interface Rehearsal {
-  /**
-   * Checks whether this host currently has the resources to start an etcd from the restored data. Returns the reason if it does not, and
-   * otherwise undefined.
-   */
+  /** Returns why this host currently has too few resources to start an etcd from the restored data, or undefined if it has enough. */
   obstacle(plan: RestorePlan): string | undefined;
   /** True if the user requested the boot test, so that a verification without it is incomplete. */
   isRequired: boolean;

@@ -167,10 +167,7 @@ class Verification {
     }
   }
 
-  /**
-   * Verifies a full snapshot that was selected for verification, unless it was already verified. Returns its database file if this call
-   * read it and found it intact.
-   */
+  /** Verifies a full snapshot in the scope, at most once. Returns its database file if this call read it and found it intact. */
   async #readFull(full: FullEntry): Promise<(UnpackedFull & AsyncDisposable) | undefined> {
     if (!this.#unreadFulls.delete(full.key)) return undefined;
     const { store, depth, scratchDir, identities, signal } = this.#options;

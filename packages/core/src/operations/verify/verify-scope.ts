@@ -22,10 +22,7 @@ export interface ChainTarget {
   timeline: TimelineInventory;
   full: FullEntry;
   to: number;
-  /**
-   * The later full snapshots with which the restored data is compared. They were taken from etcd, at revisions that this test restore
-   * covers.
-   */
+  /** The later full snapshots to compare with. They were taken from etcd, at revisions that this test restore covers. */
   fulls: FullEntry[];
 }
 

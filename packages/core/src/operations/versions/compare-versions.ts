@@ -8,10 +8,7 @@ import { decodeWriter } from '../../repository/writers/writer-record.ts';
 import type { StoreVersions } from '../../storage/common/object-store.ts';
 import type { ObjectVersion } from '../../storage/common/object-versions.ts';
 
-/**
- * The number of bytes to read to get the first recipient stanza of an age header. That stanza contains an ephemeral key, which differs with
- * each encryption.
- */
+/** This many bytes include the first recipient stanza of an age header, whose ephemeral key differs with each encryption. */
 const HEAD_BYTES = 128;
 const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n');
 /** The maximum time between two uploads of the same delta, as happens when two services merge or upload it concurrently. */

@@ -29,19 +29,13 @@ export interface LockPlan {
   changes: LockChange[];
   /** The number of needed objects that are already locked for long enough. */
   sufficient: number;
-  /**
-   * The error to report if the bucket's default lock period is unknown. Without that period, the locks on the newest backups and on pinned
-   * backups cannot be extended.
-   */
+  /** The error to report if the default lock period is unknown, so that the newest and the pinned backups cannot be locked for longer. */
   incomplete?: EtcdOpsError;
 }
 
 export interface LockPlanOptions {
   nowMs: number;
-  /**
-   * Locks exactly this point in time until `untilMs`. Without this option, every restorable point in time gets the default protection that
-   * `planLocks` describes.
-   */
+  /** Locks exactly this point in time until `untilMs`. Without this option, the two rules of `planLocks` apply to all of them. */
   point?: { plan: RestorePlan; untilMs: number | undefined } | undefined;
   /** The lock mode for objects that have no lock yet. The default is the bucket's default mode, or else the mode of the other objects. */
   mode?: LockExtension['mode'] | undefined;
@@ -84,7 +78,7 @@ export async function planLocks(store: ObjectStore, inventory: Inventory, option
   } else {
     const untilMs = point.untilMs ?? defaultMs;
     if (untilMs === undefined) throw noLockPeriod(store, isDefaultUnknown);
-    // Stores keep the date of a lock in whole seconds.
+    // The date that is set is rounded up to a whole second.
     const setMs = Math.ceil(untilMs / 1000) * 1000;
     for (const key of keysOfPlan(inventory, point.plan)) requiredLocks.set(key, { neededMs: untilMs, setMs });
   }
@@ -217,10 +211,7 @@ export async function extendLocks(
   return report;
 }
 
-/**
- * Extends an object lock and reads it back. If the store refuses because another process has already locked the object for longer, the
- * extension counts as successful.
- */
+/** Extends a lock and reads it back. A refusal counts as success if another process has already locked the object for longer. */
 async function extendOne(
   store: ObjectStore,
   { key, retainUntilMs, mode }: LockChange,

@@ -67,10 +67,7 @@ export type Protection =
   | { kind: 'unknown'; reason: string }
   | {
       kind: 'read';
-      /**
-       * The protected revision ranges in ascending order. If `isPartial` is set, older revisions were left out, because reading all their
-       * locks would take too long.
-       */
+      /** In ascending order. If `isPartial` is set, older revisions were left out, because reading their locks would take too long. */
       ranges: ProtectedRange[];
       isPartial: boolean;
       /** True if any lock is in governance mode, which a user with the bypass permission can remove. */
@@ -159,10 +156,7 @@ interface LockedSpan {
   couldBeMs: number;
 }
 
-/**
- * Computes the protected revision ranges, without side effects. If a revision can be restored from several full snapshots, the one with the
- * longest protection counts.
- */
+/** Computes the protected ranges. If several full snapshots can restore a revision, the one with the longest protection counts. */
 function protectedRanges(parts: readonly ChainPart[], ends: LockEnds): ProtectedRange[] {
   const byTimeline = [...Map.groupBy(parts, ({ timeline }) => timeline)];
   return byTimeline
@@ -196,10 +190,7 @@ function lockedSpansOf(part: ChainPart, ends: LockEnds): LockedSpan[] {
   return spans;
 }
 
-/**
- * Combines overlapping revision ranges. Where ranges overlap, the longest protection applies. Adjacent ranges with the same expiry are
- * joined.
- */
+/** Combines overlapping spans, of which the longest protection applies. Adjacent spans with the same expiry are joined. */
 function mergeSpans(spans: readonly LockedSpan[]): LockedSpan[] {
   // Cut the revisions at every boundary, and take the best protection for each piece.
   const starts = [...new Set(spans.flatMap(({ from, to }) => [from, to + 1]))].toSorted((a, b) => a - b);

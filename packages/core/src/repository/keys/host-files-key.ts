@@ -11,10 +11,7 @@ export interface HostFilesKeyFacts {
   revision: number;
   createdAtMs: number;
   host: string;
-  /**
-   * When the host began to use this version of the files. It is set only for the files of a Kubernetes control plane, which are uploaded
-   * again after each change.
-   */
+  /** When the host began to use these files. It is set only for a Kubernetes control plane, whose files are uploaded on each change. */
   changedAtMs?: number | undefined;
 }
 
@@ -29,10 +26,7 @@ export function hostFilesFolder(facts: Omit<HostFilesKeyFacts, 'host'>): { folde
   };
 }
 
-/**
- * Returns `<cluster>/t<timeline>/full/<revision 20 digits>-<ms 13 digits>.host-<host>[.v<ms>].tar.gz.age`, which sorts next to the
- * snapshot.
- */
+/** Returns `<cluster>/t<timeline>/full/<revision 20 digits>-<ms 13 digits>.host-<host>[.v<ms>].tar.gz.age`, next to the snapshot. */
 export function hostFilesKey(facts: HostFilesKeyFacts): string {
   const { folder, full } = hostFilesFolder(facts);
   const version = facts.changedAtMs === undefined ? '' : `.v${digits(facts.changedAtMs, TIME_DIGITS)}`;

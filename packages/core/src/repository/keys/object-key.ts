@@ -89,10 +89,7 @@ export function fullKey({ cluster, timeline, revision, createdAtMs, codec, encry
   return `${timelinePrefix(cluster, timeline)}full/${name}.db${codecSuffix(codec)}${encryptionSuffix(encryption)}`;
 }
 
-/**
- * Returns the key of a full snapshot's manifest. The manifest is written after the snapshot's data, so a snapshot with no manifest is
- * unfinished.
- */
+/** Returns the key of a full snapshot's manifest. It is written after the data, so a snapshot without one is unfinished. */
 export function manifestKey(key: string): string {
   return `${key}${MANIFEST_SUFFIX}`;
 }

@@ -8,10 +8,7 @@ export interface ListingChange {
   gone: string[];
   /** Whether a backup or a mark has disappeared. If so, objects outside the compared range of keys were probably deleted too. */
   hasRemovals: boolean;
-  /**
-   * Whether a verification has failed, or the backups have changed unexpectedly. The only expected changes are new deltas that continue or
-   * merge existing deltas.
-   */
+  /** Whether a verification has failed, or the backups have changed other than by new deltas that continue or merge existing ones. */
   isUnusual: boolean;
 }
 

@@ -35,10 +35,7 @@ const SMALL_OBJECTS_MAX = 200;
  * the default delta period, this is ten minutes of deltas.
  */
 const END_OBJECTS = 60;
-/**
- * The minimum lifetime of a deletion mark. It equals the default grace period. If the cache has not listed marks for longer than this, it
- * may have missed a deletion.
- */
+/** The minimum lifetime of a mark, which is the default grace period. A cache that lists marks less often may miss a deletion. */
 const MARK_LIFE_MS = 15 * 60_000;
 /** The maximum size of the compressed records that are cached for one cluster. Further records are read from the store each time. */
 const RECORD_BYTES_MAX = 2 * 1024 * 1024;
@@ -106,10 +103,7 @@ export class ListingCache {
     this.#cluster = cluster;
   }
 
-  /**
-   * A token that is replaced whenever the repository changes unexpectedly. New deltas that continue or merge existing deltas are expected,
-   * and do not replace the token.
-   */
+  /** A token that is replaced whenever the repository changes, other than by new deltas that continue or merge existing ones. */
   get state(): symbol {
     return this.#state;
   }
@@ -330,10 +324,7 @@ export class ListingCache {
     return body;
   }
 
-  /**
-   * Returns whether the objects under a prefix are cached. The folders `witness`, `notices` and `facts` are not cached, because the list of
-   * backups (`Inventory`) does not include them.
-   */
+  /** Returns whether the objects under a prefix are cached. `witness`, `notices` and `facts` are not, because an inventory omits them. */
   #isCached(prefix: string): boolean {
     const isBelow = (folder: (cluster: string) => string): boolean => prefix.startsWith(folder(this.#cluster));
     return isBelow(clusterPrefix) && !isBelow(witnessPrefix) && !isBelow(noticesPrefix) && !prefix.endsWith('/facts/');

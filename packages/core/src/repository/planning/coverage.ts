@@ -15,10 +15,7 @@ export interface Chain {
   full: FullEntry;
   /** The lowest restorable revision, which is C, or 1 if etcd was never compacted. */
   from: number;
-  /**
-   * The highest restorable revision. It is the end of the contiguous deltas after the full snapshot, or the snapshot's revision if no delta
-   * follows.
-   */
+  /** The highest restorable revision: the end of the contiguous deltas after the snapshot, or S if no delta follows. */
   to: number;
 }
 

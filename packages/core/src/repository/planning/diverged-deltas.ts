@@ -11,10 +11,7 @@ import type { DeltaEntry, Inventory } from '../inventory.ts';
 import { findOverlaps, type Overlap } from './overlaps.ts';
 import type { RestorePlan } from './plan-restore.ts';
 
-/**
- * Two backup objects that should belong to the same history, but contain different changes. `revision` is the first revision at which they
- * differ.
- */
+/** Two backups that should belong to the same history, but contain different changes. They first differ at `revision`. */
 export interface Divergence {
   keys: [string, string];
   revision: number;

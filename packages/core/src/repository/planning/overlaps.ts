@@ -12,10 +12,7 @@ import type { DeltaEntry } from '../inventory.ts';
 /** Two deltas that share revisions. */
 export type Overlap = readonly [DeltaEntry, DeltaEntry];
 
-/**
- * Returns the pairs of overlapping deltas in a revision range whose contents must be compared. If every pair matches, all the deltas are
- * consistent.
- */
+/** Returns the pairs of overlapping deltas to compare in a revision range. If every pair matches, all the deltas are consistent. */
 export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from: number; to: number }): Overlap[] {
   const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
   const { merged, others } = splitMerged(sorted);
@@ -30,10 +27,7 @@ export function findRivals(deltas: readonly DeltaEntry[]): Overlap[] {
   return pairsOf(splitMerged(deltas).others);
 }
 
-/**
- * Returns the rival deltas that contain the revision of a full snapshot. Later deltas may continue any of them, so a restore from the
- * snapshot needs them all.
- */
+/** Returns the rival deltas at a full snapshot's revision. Later deltas may continue any of them, so a restore needs them all. */
 export function rivalsAt(rivals: readonly Overlap[], revision: number): DeltaEntry[] {
   return rivals.filter((pair) => pair.every(({ first, last }) => first <= revision && revision <= last)).flat();
 }

@@ -35,10 +35,7 @@ export interface RestorePlan {
   full: FullEntry;
   /** Whether the revision to restore is below that of the full snapshot, so that the snapshot's later changes must be removed. */
   cutFull: boolean;
-  /**
-   * The deltas in the order in which to apply them. They may overlap the snapshot and each other. Revisions that were already applied are
-   * skipped.
-   */
+  /** The deltas to apply, in order. They may overlap the snapshot and each other. Revisions that were already applied are skipped. */
   deltas: DeltaEntry[];
   /** The objects with lease TTLs that the restore needs, if any. They are small, so the size estimates ignore them. */
   leases?: LeaseEntry[];
@@ -47,20 +44,14 @@ export interface RestorePlan {
   expectedDbBytes: number;
   /** What the operator should know before the restore. */
   warnings: Warning[];
-  /**
-   * A time by which the cluster had certainly reached `revision`. It is the earliest time recorded for that revision or a later revision,
-   * and is absent if none is recorded.
-   */
+  /** A time by which the cluster had certainly reached `revision`: the earliest one recorded for it or a later revision, if any. */
   latestObservedMs?: number;
 }
 
 export interface PlanOptions {
   /** The keys of objects that were found to be damaged or missing. The plan avoids them. */
   exclude?: ReadonlySet<string>;
-  /**
-   * Allows the target `latest` to select the newest restorable revision, even if later changes were captured but cannot be restored. The
-   * restore plan then includes a warning.
-   */
+  /** Lets `latest` select the newest restorable revision, with a warning, even if later changes were captured but cannot be restored. */
   allowOlder?: boolean | undefined;
 }
 

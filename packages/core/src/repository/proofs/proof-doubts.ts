@@ -81,10 +81,7 @@ export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaE
 
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
-/**
- * Returns the last revision that edge proofs have covered in one timeline, or 0. The check of a later snapshot need not compare those
- * revisions again.
- */
+/** Returns the last revision that edge proofs have covered in one timeline, or 0. Later proofs need not compare those again. */
 export function settledTo(edges: readonly ProofRecord[], timeline: number): number {
   const newest = newestOfEach(edges).filter((edge) => edge.timeline === timeline);
   return newest.reduce((settled, edge) => {
@@ -95,10 +92,7 @@ export function settledTo(edges: readonly ProofRecord[], timeline: number): numb
   }, 0);
 }
 
-/**
- * Returns whether two full snapshots have the same mismatch with the deltas. The snapshots then confirm each other, so the deltas must be
- * wrong.
- */
+/** Returns whether two full snapshots differ from the deltas in the same way. They then confirm each other, so the deltas are wrong. */
 function agrees(left: ProofRecord, right: ProofRecord): boolean {
   if (left.verdict !== 'failed' || right.verdict !== 'failed') return false;
   if (left.difference === undefined || right.difference === undefined) return false;

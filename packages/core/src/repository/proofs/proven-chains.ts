@@ -2,10 +2,7 @@ import { fetchAll } from '../../base/prefetch.ts';
 import type { ProofEntry } from '../keys/evidence-key.ts';
 import type { ProofRecord, StoredProof } from './proof-record.ts';
 
-/**
- * A chain whose test restore had the same HashKV as the cluster. The cluster's hash came from a later snapshot, from a running member, or
- * from a witness.
- */
+/** A chain whose test restore had the same HashKV as a later snapshot of the cluster, a running member, or a witness. */
 export interface ProvenChain extends StoredProof {
   /** The highest revision that a hash from the cluster confirmed. The backups may continue after it. */
   provenTo: number;
@@ -47,10 +44,7 @@ export async function findProvenChains(
   return found.flat().toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
 }
 
-/**
- * Returns the record of a test restore. If the restored data was not compared with any data from the cluster, the verdict is changed from
- * `ok` to `open`.
- */
+/** Changes the verdict of a test restore from `ok` to `open`, unless the restored data was compared with data from the cluster. */
 export async function downgradeIfUnconfirmed(
   record: ProofRecord,
   isOfClusterFull: IsClusterFull,

@@ -38,10 +38,7 @@ export interface Proofs {
   chains: StoredProof[];
   /** The failed edge proofs, and the other edge proofs in the same timelines, newest first. */
   edges: StoredProof[];
-  /**
-   * The backup chains that passed a test restore, most recently tested first. Retention keeps the most recently tested chain whose full
-   * snapshot still exists.
-   */
+  /** The chains that passed a test restore, most recently tested first. Retention keeps the first whose full snapshot still exists. */
   provenChains: ProvenChain[];
   /** The first of `provenChains`. */
   proven?: ProvenChain;
@@ -68,10 +65,7 @@ const EDGES_READ_MAX = 200;
  */
 const OPEN_EDGES_READ_MAX = 5;
 
-/**
- * Lists all verification results, without reading the records. They are sorted by the timeline and then by the revision of their snapshot,
- * oldest first.
- */
+/** Lists all verification results without reading them, sorted by the timeline and revision of their snapshot, oldest first. */
 export async function listProofs(
   store: ObjectStore,
   cluster: string,

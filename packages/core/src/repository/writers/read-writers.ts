@@ -14,10 +14,7 @@ import {
   type WriterRecord,
 } from './writer-record.ts';
 
-/**
- * The listing entry of a writer record. A writer renews its record regularly, with the state `claims` (about to start), `writes` or
- * `ended`.
- */
+/** The listing entry of a writer record, which is renewed regularly with the state `claims` (about to start), `writes` or `ended`. */
 export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
@@ -127,18 +124,12 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
   return isHere && clusterId === own.clusterId && endpoints.some((endpoint) => own.endpoints.includes(endpoint));
 }
 
-/**
- * Changes the state in this process's writer record from `writes` to `ended`. The watcher service normally does this, but a one-off
- * backup runs no watcher.
- */
+/** Changes this process's writer record from `writes` to `ended`. The watcher normally does this, but a one-off backup runs none. */
 export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<void> {
   await changeWriter(store, own, (record) => (record.state === 'writes' ? { ...record, state: 'ended' } : undefined));
 }
 
-/**
- * Updates a writer record to show that the cluster's backups, which were only suspended, have now been removed from the
- * configuration permanently.
- */
+/** Updates a writer record to show that the cluster's suspended backups have now been removed from the configuration for good. */
 export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise<void> {
   await changeWriter(store, own, ({ isSuspended, ...record }) =>
     isSuspended ? { ...record, state: 'ended' } : undefined,
@@ -169,10 +160,7 @@ export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undef
     .at(-1);
 }
 
-/**
- * Returns the other daemons that prevent this daemon (`own`) from writing. These are the running daemons in `live`, plus the last active
- * daemon if this daemon is fenced.
- */
+/** Returns the daemons that keep this one (`own`) from writing: those in `live`, plus the last active one if this one is fenced. */
 export async function withFencingWriter(
   store: ObjectStore,
   own: OwnWriter,

@@ -12,10 +12,7 @@ import { isNoRecord } from '../unusable-record.ts';
 import { readWriters } from './read-writers.ts';
 import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
 
-/**
- * The record of a daemon that runs with --standby. It shows the other hosts that the daemon is running, whether or not it is the
- * active daemon.
- */
+/** The record by which a daemon with --standby shows the other hosts that it is running, whether or not it is the active daemon. */
 const standbySchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -59,10 +56,7 @@ export async function retireStandby(store: ObjectStore, cluster: string, host: s
   await endRecord(store, standbyKey(cluster, host));
 }
 
-/**
- * Tests that this host has permission to write a writer record, by uploading a test object. Readers ignore the test object, so
- * it does no harm if it cannot be deleted.
- */
+/** Tests the permission to write a writer record. Readers ignore the test object, so it does no harm if it cannot be deleted. */
 export async function probeWriting(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<void> {
   // No real host has an empty name.
   const key = standbyKey(cluster, '');

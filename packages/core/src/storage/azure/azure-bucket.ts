@@ -38,10 +38,7 @@ export class AzureBucket implements RemoteBucket {
   readonly #connection: AzureConnection;
   /** Azure encrypts every blob at rest. A customer-managed key is selected by its encryption scope. */
   readonly #encryption: { encryptionScope?: string };
-  /**
-   * Whether the storage account has versioning enabled. It is undefined until the first write, because Azure reports it only in the
-   * response to a write.
-   */
+  /** Whether the account has versioning. It is undefined until the first write, because Azure reports it only in response to one. */
   #keepsVersions: boolean | undefined;
 
   constructor(connection: AzureConnection, spec: AzureSpec) {
@@ -166,10 +163,7 @@ export class AzureBucket implements RemoteBucket {
     });
   }
 
-  /**
-   * Starts an upload without sending a request. The upload id is a random prefix for block ids, so that the blocks of two concurrent
-   * uploads do not mix.
-   */
+  /** Sends no request. The upload id is a random prefix for block ids, so that the blocks of two concurrent uploads do not mix. */
   startUpload(): Promise<string> {
     return Promise.resolve(randomBytes(12).toString('hex'));
   }
@@ -303,10 +297,7 @@ function pageOptions({ next }: PageOptions): { maxPageSize: number; continuation
   return { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
 }
 
-/**
- * Returns the listing options for one page. Azure's `startFrom` is inclusive, and is used only for the first page. Later pages use the
- * continuation marker.
- */
+/** Azure's `startFrom` is inclusive, and is used only for the first page. Later pages use the continuation marker. */
 function listRange(prefix: string, { after, next }: PageOptions): ContainerListBlobsOptions {
   return after === undefined || next !== undefined || after <= prefix ? { prefix } : { prefix, startFrom: after };
 }

@@ -58,10 +58,7 @@ export class AzureConnection implements Dialect {
   /** The texts to hide in error messages. */
   secrets: string[] = [];
   readonly http: HttpConnection;
-  /**
-   * The credentials that can be refreshed. Only a token is cached, until it expires. An account key or a SAS token is read again for each
-   * request.
-   */
+  /** Only a token is cached, until it expires. An account key or a SAS token is read again for each request. */
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS'],
     renew: async () => {

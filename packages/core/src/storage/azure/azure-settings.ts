@@ -104,10 +104,7 @@ export class AzureSettingsSource {
   }
 }
 
-/**
- * Chooses the source of the credentials. Sources are tried in the same order as in Gardener's etcd-backup-restore (getCredentials in
- * abs_snapstore.go).
- */
+/** Chooses the source of the credentials, in the order of Gardener's etcd-backup-restore (getCredentials in abs_snapstore.go). */
 function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialLocation | undefined {
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {

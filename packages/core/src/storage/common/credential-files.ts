@@ -75,10 +75,7 @@ export class CredentialFiles {
     });
   }
 
-  /**
-   * Refuses credentials that are not printable ASCII. Credentials are sent in an HTTP header, where any other character would cause an
-   * error that looks like a network failure.
-   */
+  /** Refuses anything but printable ASCII. In an HTTP header, other characters would cause an error that looks like a network failure. */
   #refuseNonAscii(values: CredentialValues): void {
     for (const name of ['accessKeyID', 'sessionToken', 'securityToken']) {
       const code = /[^\x20-\x7e]/u.exec(values[name] ?? '')?.[0].codePointAt(0);
@@ -124,10 +121,7 @@ async function listCredentialFiles(directory: string): Promise<string[]> {
   return names.slice(0, FILES_MAX).map((name) => join(directory, name));
 }
 
-/**
- * Returns a string that changes whenever one of the files is replaced. It follows symbolic links, because Kubernetes updates a mounted
- * Secret by switching a link.
- */
+/** Returns a string that changes whenever a file is replaced. It follows links, because Kubernetes updates a Secret by switching one. */
 async function fingerprintOf(paths: readonly string[]): Promise<string> {
   const facts = await Promise.all(
     paths.map(async (path) => {

@@ -1,18 +1,12 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/**
- * A character that sorts after every character that is valid in an object key. A folder's name followed by this character sorts after all
- * keys in the folder.
- */
+/** Sorts after every character of an object key, so a folder's name followed by it sorts after all keys in the folder. */
 export const END_OF_FOLDER = '~';
 /** The maximum lengths of an object key and of each path segment. Every store and file system accepts these lengths. */
 export const KEY_BYTES_MAX = 900;
 const KEY_PART_BYTES_MAX = 240;
 
-/**
- * A valid path segment. It never begins with a dot, because `.` and `..` would change the path, and stores use hidden names for their
- * temporary files.
- */
+/** A valid path segment. It never begins with a dot: `.` and `..` would change the path, and stores hide their temporary files. */
 const PART = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*$/;
 
 /** One or more of `PART`, separated by slashes, each with at most `KEY_PART_BYTES_MAX` characters. */

@@ -35,10 +35,7 @@ export class PartReader {
     this.#fill = fill;
   }
 
-  /**
-   * @returns undefined at the end. An empty source has no part.
-   * @throws errors of the source; CANCELLED.
-   */
+  /** Returns undefined at the end. An empty source has no part. */
   async next(buffer: Buffer, signal: AbortSignal | undefined): Promise<Part | undefined> {
     using _turn = await this.#turn.take(signal);
     if (this.#firstPart !== undefined) return this.#takeFirstPart(buffer);
@@ -99,10 +96,7 @@ export async function withStreamParts<Result>(
   }
 }
 
-/**
- * @throws EtcdOpsError LIMIT_EXCEEDED if the stream has more than `bytesMax` bytes; errors of the source; CANCELLED, even while the source
- * is stalled.
- */
+/** Reading fails with LIMIT_EXCEEDED after more than `bytesMax` bytes. It can be cancelled even while the source is stalled. */
 function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartReader {
   let unusedChunk: Uint8Array = new Uint8Array(0);
   let bytes = 0;
@@ -126,10 +120,7 @@ function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartR
   });
 }
 
-/**
- * Waits for a promise, but stops waiting as soon as the signal is aborted. The promise's work continues.
- * @throws CANCELLED, or the error from `toError`, if the signal is aborted.
- */
+/** Waits for a promise, but throws the error from `toError` as soon as the signal is aborted. The promise's work continues. */
 export async function unlessAborted<Result>(
   promise: Promise<Result>,
   signal: AbortSignal | undefined,

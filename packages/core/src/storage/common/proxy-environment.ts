@@ -30,10 +30,7 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
   return {};
 }
 
-/**
- * Notifies the user that the configured proxy is not used. This is not an error, because an error would stop the backups of hosts that have
- * always connected directly.
- */
+/** Warns that the configured proxy is not used. An error would stop the backups of hosts that have always connected directly. */
 function warnOfDirectConnection({ host, protocol }: URL, why: LocalizedText): void {
   const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   channel('etcd-ops:notice').publish({
@@ -42,10 +39,7 @@ function warnOfDirectConnection({ host, protocol }: URL, why: LocalizedText): vo
   });
 }
 
-/**
- * Returns the proxy environment variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`. The proxy's scheme is not
- * checked.
- */
+/** Returns the proxy variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`. Its scheme is not checked. */
 export function namedProxy(endpoint: string, env: Environment): Record<string, string> {
   const url = new URL(endpoint);
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';

@@ -37,10 +37,7 @@ export class StoreBusyError extends EtcdOpsError {
   }
 }
 
-/**
- * Thrown if no source provided credentials. The error is retriable, because a slow cloud metadata service cannot be distinguished from an
- * absent one.
- */
+/** No source provided credentials. The error is retriable, because a slow cloud metadata service looks like an absent one. */
 export class NoCredentialsError extends EtcdOpsError {
   constructor(details: ErrorDetails) {
     super('STORE_CREDENTIALS', details);

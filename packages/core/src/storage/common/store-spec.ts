@@ -122,10 +122,7 @@ const remoteFields = lazily(() => ({
   bucket: bucketNameSchema(),
   /** Folder in the bucket that contains all repositories. */
   prefix: prefixSchema().exactOptional(),
-  /**
-   * By default, the endpoint comes from the credentials folder, the environment or the profile, or else is the provider's regional
-   * endpoint.
-   */
+  /** By default, the endpoint comes from the credentials folder, the environment or the profile, or else from the region. */
   endpoint: endpointSchema().exactOptional(),
   region: z
     .string()
@@ -164,10 +161,7 @@ const localStoreSchema = lazily(() =>
     provider: z.literal('Local'),
     /** The directory that contains the repositories of all clusters. */
     bucket: pathSchema(),
-    /**
-     * The remote store that the user probably meant instead of a local directory, such as `s3://name`. It is set while flags and
-     * configuration files are parsed.
-     */
+    /** The remote store that the user probably meant, such as `s3://name`. It is set while flags and configuration files are parsed. */
     mistakenFor: pathSchema().exactOptional(),
   }),
 );

@@ -8,10 +8,7 @@ export interface VersionPage {
   next?: string | undefined;
 }
 
-/**
- * Where a page of object versions starts. If the previous page returned a continuation token (`next`), that token is used. Otherwise the
- * page starts after the key `after`.
- */
+/** Where a page of versions starts: at the token `next` from the previous page if there is one, and otherwise after the key `after`. */
 export interface VersionCursor {
   after?: string | undefined;
   next?: string | undefined;

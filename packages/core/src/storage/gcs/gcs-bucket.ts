@@ -177,10 +177,7 @@ export class GcsBucket implements RemoteBucket {
     return await deleteEach(keys, async (key) => await this.#delete(key, { signal }));
   }
 
-  /**
-   * @returns the query string of the upload session's URL. The origin of that URL is ignored, because behind a proxy it differs from the
-   * configured endpoint.
-   */
+  /** Returns only the query string of the upload session's URL, because behind a proxy its origin differs from the endpoint. */
   async startUpload(key: string, { signal }: RequestOptions): Promise<string> {
     const session = await this.#connection.call(
       {
@@ -256,10 +253,7 @@ export class GcsBucket implements RemoteBucket {
     return lockOfPolicy(lock, await this.#policy.resource);
   }
 
-  /**
-   * Extends the lock of an object. The bucket must have object retention enabled. The request omits `overrideUnlockedRetention`, so it
-   * cannot shorten a lock.
-   */
+  /** The bucket must have object retention enabled. The request omits `overrideUnlockedRetention`, so it cannot shorten a lock. */
   async extendLock(
     key: string,
     { retainUntilMs, mode }: LockExtension,
@@ -328,10 +322,7 @@ export class GcsBucket implements RemoteBucket {
     throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });
   }
 
-  /**
-   * Handles the status 404 or 416 for a download. These responses are plain text that any server could have sent, so the object's metadata
-   * is fetched to confirm them.
-   */
+  /** Confirms a download's status 404 or 416 with the object's metadata, because any server could have sent such a plain response. */
   async #confirmNoContent(
     key: string,
     range: RemoteRange,

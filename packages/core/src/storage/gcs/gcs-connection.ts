@@ -59,10 +59,7 @@ export class GcsConnection implements Dialect {
     return await this.http.call({ method, url, headers: { ...headers, ...authorization }, body }, call);
   }
 
-  /**
-   * Parses an error response of Cloud Storage. Returns undefined if the response did not come from that service. Source: "HTTP status and
-   * error codes for JSON".
-   */
+  /** Parses an error response, or returns undefined if it is not from Cloud Storage. Source: "HTTP status and error codes for JSON". */
   refusalOf(answer: HttpAnswer): ServiceRejection | undefined {
     const { status, headers, body } = answer;
     const error = jsonOf(answer)?.['error'] as

@@ -67,10 +67,7 @@ export function resourceOf<Kind extends keyof Resources>(answer: WireAnswer, kin
   throw new WrongAnswer(`${resource === undefined ? describeAnswer(answer) : 'other JSON'} instead of storage#${kind}`);
 }
 
-/**
- * Converts an object resource to a `RemoteObject`. It uses the creation time, because `updated` also changes when a lock is set. The
- * generation serves as the ETag.
- */
+/** Uses the creation time of the object, because `updated` also changes when a lock is set. The generation serves as the ETag. */
 export function objectOf({ name, size = '0', timeCreated, generation }: GcsObject): RemoteObject {
   const [bytes, createdAtMs] = [Number(size), Date.parse(timeCreated)];
   if (
@@ -146,16 +143,10 @@ export function factsOf(bucket: GcsBucketResource): BucketFacts {
   };
 }
 
-/**
- * Lifecycle conditions that never match a current backup, because they apply only to noncurrent generations or to objects with a custom
- * time.
- */
+/** Lifecycle conditions that never match a current backup. They apply only to noncurrent generations or objects with a custom time. */
 const NOT_FOR_BACKUPS = ['daysSinceNoncurrentTime', 'noncurrentTimeBefore', 'daysSinceCustomTime', 'customTimeBefore'];
 
-/**
- * Converts one Google lifecycle rule. Unlike the rules of S3, it has no name and may have several prefixes. Source: "Object Lifecycle
- * Management".
- */
+/** Converts a lifecycle rule. Unlike in S3, it has no name and may have several prefixes. Source: "Object Lifecycle Management". */
 function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleRule[] {
   const { age, createdBefore, isLive, numNewerVersions = 0, matchesPrefix = [''] } = condition;
   // One rule for each prefix, named by its position in the list.

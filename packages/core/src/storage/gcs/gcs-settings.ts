@@ -37,10 +37,7 @@ export interface GcsSettings {
 const GARDENER_FILES = ['credentialsConfig', 'serviceaccount.json'];
 const ENDPOINT_FILE = 'storageAPIEndpoint';
 
-/**
- * Reads the settings again at each call, so that credentials can be rotated without a restart. The same identity object is returned until
- * its file changes.
- */
+/** Reads the settings at each call, so that credentials can be rotated. The identity stays the same object until its file changes. */
 export class GcsSettingsSource {
   readonly #spec: GcsSpec;
   readonly #environment: Environment;

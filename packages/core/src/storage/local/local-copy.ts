@@ -68,10 +68,7 @@ export async function writeStream(
   }
 }
 
-/**
- * Appends to a file. The file is normally synced only when it is complete. With I/O throttling, each write is synced immediately unless it
- * is small.
- */
+/** Appends to a file, which is normally synced only when complete. With I/O throttling, all but small writes are synced at once. */
 export async function append(file: FileHandle, bytes: Uint8Array): Promise<void> {
   const pace = paceFor(file);
   if (pace === undefined || bytes.length < TRANSFER_BYTES_MIN) return await file.appendFile(bytes);

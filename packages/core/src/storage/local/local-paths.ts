@@ -6,10 +6,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
 import { isNotThere, systemErrorCode } from '../common/local-errors.ts';
 
-/**
- * The name prefix of files that are still being written. It cannot collide with an object key, because no segment of a key begins with a
- * dot.
- */
+/** The name prefix of files that are being written. It cannot collide with a key, because no segment of a key begins with a dot. */
 export const TEMPORARY_PREFIX = '.etcd-ops-tmp-';
 const DIRECTORY_MODE = 0o700;
 

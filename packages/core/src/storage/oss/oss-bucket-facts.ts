@@ -13,10 +13,7 @@ interface Worm {
   enabled: boolean;
 }
 
-/**
- * Reads the bucket's retention policy; undefined when there is none. An unlocked policy already protects objects, but can still be
- * withdrawn.
- */
+/** Reads the bucket's retention policy, if it has one. An unlocked policy already protects objects, but can still be withdrawn. */
 export async function readWorm(calls: OssCalls, bucket: string, { signal }: RequestOptions): Promise<Worm | undefined> {
   const expected = ['NoSuchWORMConfiguration'] as const;
   const found = await calls.run(

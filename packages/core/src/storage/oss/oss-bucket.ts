@@ -93,10 +93,7 @@ export class OssBucket implements RemoteBucket {
     return found === 'NoSuchKey' ? undefined : remoteObject(key, found.res.headers);
   }
 
-  /**
-   * Lists one page of objects. It requests URL-encoded names, because objects from other programs may have characters in their names that
-   * XML cannot represent.
-   */
+  /** Requests URL-encoded names, because objects from other programs may have names that XML cannot represent. */
   async listPage(prefix: string, { after, next, signal }: PageOptions): Promise<ListPage> {
     const from = next === undefined ? { 'start-after': after } : { 'continuation-token': next };
     const query = queryOf({ prefix, 'max-keys': PAGE_KEYS, 'encoding-type': 'url', ...from });

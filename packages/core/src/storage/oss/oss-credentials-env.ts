@@ -37,10 +37,7 @@ export function ossCredentialSources(
   ];
 }
 
-/**
- * Returns the endpoint and region from the environment variables. They apply only if neither the store's configuration nor its credentials
- * specify them.
- */
+/** Reads the endpoint and region from the environment. They apply only if neither the configuration nor the credentials give them. */
 export function ossAddressFromEnvironment(env: Environment = process.env): { endpoint?: string; region?: string } {
   const endpoint = readVariable(env, 'OSS_ENDPOINT');
   const region = readVariable(env, 'OSS_REGION') ?? readVariable(env, 'ALIBABA_CLOUD_REGION_ID');

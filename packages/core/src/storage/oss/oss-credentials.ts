@@ -19,10 +19,7 @@ export interface OssCredentials {
 export interface OssCredentialSource {
   /** A description for users, such as `the directory /data`. It contains no secret. */
   readonly name: string;
-  /**
-   * Returns undefined when the source is empty.
-   * @throws EtcdOpsError when its content is not a valid key.
-   */
+  /** Returns undefined if the source is empty, and throws if its content is not a valid key. */
   read(signal?: AbortSignal): Promise<OssCredentials | undefined>;
 }
 
@@ -33,10 +30,7 @@ const RENEWED_BEFORE_MS = 5 * 60_000;
 /** The minimum interval between attempts to renew an access key, if the source keeps returning a key that expires soon. */
 const RENEWAL_INTERVAL_MS_MIN = 30_000;
 
-/**
- * Provides the access key from the first source that has one. The key is read again periodically, so that rotated or expiring keys are
- * replaced without a restart.
- */
+/** Provides the access key from the first source that has one. It is read again periodically, to replace rotated or expiring keys. */
 export class OssCredentialChain {
   readonly #sources: readonly OssCredentialSource[];
   readonly #clock: Pick<Clock, 'now' | 'monotonic'>;
@@ -48,10 +42,7 @@ export class OssCredentialChain {
     this.#clock = clock;
   }
 
-  /**
-   * Returns the current access key. The same object is returned until the key changes.
-   * @throws EtcdOpsError STORE_CREDENTIALS when no source has a key.
-   */
+  /** Returns the current access key, as the same object until the key changes. It throws if no source has a key. */
   async get(): Promise<OssCredentials> {
     const current = this.#current;
     if (current !== undefined && !this.#isDue(current)) return current.credentials;
@@ -96,10 +87,7 @@ export class OssCredentialChain {
     });
   }
 
-  /**
-   * Reads the access key from one source. A source can fail temporarily, for example while its file is being replaced. The current key is
-   * then kept for as long as it is valid.
-   */
+  /** A source can fail temporarily, for example while its file is replaced. The current key is then kept for as long as it is valid. */
   async #readSource(source: OssCredentialSource): Promise<OssCredentials | undefined> {
     try {
       return await source.read();

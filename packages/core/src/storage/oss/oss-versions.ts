@@ -32,10 +32,7 @@ export async function listOssVersions(
   );
 }
 
-/**
- * Returns the request parameter that selects an object version. It must be passed as a subresource, because the SDK does not sign it
- * otherwise.
- */
+/** Returns the parameter that selects an object version. It must be passed as a subresource, or the SDK does not sign it. */
 export function ossVersion({ versionId }: VersionChoice): { versionId?: string } {
   return versionId === undefined ? {} : { versionId };
 }

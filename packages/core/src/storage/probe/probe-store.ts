@@ -34,10 +34,7 @@ export interface ProbeOptions {
   clock?: Clock;
 }
 
-/**
- * Tests every behaviour that etcd-ops relies on, and deletes the test objects afterwards, even if it is cancelled.
- * @returns the results, and `isClean` if no test object is left.
- */
+/** Tests every behaviour that etcd-ops relies on, and deletes the test objects even if it is cancelled. `isClean` means none is left. */
 export async function probeStore(
   store: ObjectStore,
   options: ProbeOptions,

@@ -45,10 +45,7 @@ export interface HttpCall<Result> extends RequestOptions {
   read: (answer: HttpAnswer) => Result;
 }
 
-/**
- * Builds the TLS, timeout and proxy options for the HTTP requests to a store.
- * @throws EtcdOpsError CONFIG_INVALID when the CA certificates cannot be read.
- */
+/** Builds the TLS, timeout and proxy options for the requests to a store. It throws if the CA certificates cannot be read. */
 export async function httpOptionsOf(spec: RemoteStoreSpec, environment: Environment): Promise<StoreHttpOptions> {
   return {
     ca: spec.caFile === undefined ? [] : [await readStoreCertificates(spec.caFile)],

@@ -55,10 +55,7 @@ export function notFound(key: string, store: string): EtcdOpsError {
 
 async function* emptyBody(): AsyncGenerator<Uint8Array> {}
 
-/**
- * Verifies the checksum of a download. The last chunk is not passed on until the checksum matches, so that no reader mistakes a corrupted
- * object for a complete one.
- */
+/** Holds back the last chunk until the checksum matches, so that no reader mistakes a corrupted object for a complete one. */
 async function* verifyingChecksum(
   body: AsyncIterable<Buffer>,
   { key, bytes }: RemoteObject,

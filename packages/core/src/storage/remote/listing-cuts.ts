@@ -38,10 +38,7 @@ export function listingCuts(
   return cuts.filter((cut) => until === undefined || cut < until);
 }
 
-/**
- * Finds the first embedded number in which two object keys differ. The number must have the same width in both keys, and be larger in the
- * second key.
- */
+/** Finds the first number in which two object keys differ. It must have the same width in both, and be larger in the second. */
 function findCounter({ first, last }: { first: string; last: string }): { begin: number; end: number } | undefined {
   let begin = 0;
   // Find the first difference, and then widen it to the whole number around it.

@@ -8,16 +8,10 @@ import { aroundEachRequest } from './each-request.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
 const HANDSHAKE_MS_MAX = 2_000;
-/**
- * The errors that a plain HTTP request to a TLS server causes. The server sends its own error page or an empty 400, or closes the
- * connection.
- */
+/** The errors of a plain HTTP request to a TLS server, which sends its own error page or an empty 400, or closes the connection. */
 const SYMPTOMS = ['STORE_FAILED', 'STORE_REFUSED', 'STORE_UNREACHABLE'] as const;
 
-/**
- * Reports a clear error if an `http://` endpoint is really a TLS server. To detect that, it tries one TLS handshake after the first failed
- * request.
- */
+/** Reports a clear error if an `http://` endpoint is really a TLS server. It tries one handshake after the first failed request. */
 export function detectingTls(inner: RemoteBucket, endpoint: string | undefined): RemoteBucket {
   if (endpoint?.startsWith('http://') !== true || !URL.canParse(endpoint)) return inner;
   // Through a proxy, a direct handshake would show nothing.

@@ -11,10 +11,7 @@ const STRETCHES_MAX = 8;
  */
 const PAGES_AHEAD_MAX = 4;
 const PAGES_UNREAD_MAX = 64;
-/**
- * A listing is split into ranges only after this many pages. For a shorter listing, guessing the ranges would cost as many requests as it
- * saves.
- */
+/** A listing is split only after this many pages. For a shorter one, guessing the ranges would cost as many requests as it saves. */
 const PAGES_BEFORE_CUTS = 2;
 
 type Page = Awaited<ReturnType<RemoteBucket['listPage']>>;
@@ -69,10 +66,7 @@ class Listing {
   /** The key ranges that are being listed, in key order. The caller is reading the first range. */
   readonly #stretches: Stretch[] = [];
   #pagesSeen = 0;
-  /**
-   * Whether the caller is still reading the first page. No second page is requested until then, because many callers need only the first
-   * keys.
-   */
+  /** No second page is requested while the caller is still reading the first, because many callers need only the first keys. */
   #isOnFirstPage = false;
   #failure: { error: unknown } | undefined;
   #changed = Promise.withResolvers<void>();

@@ -114,10 +114,7 @@ function idleMs(): number {
   return performance.now() - (user + system) / 1_000;
 }
 
-/**
- * Returns the range to request. HTTP cannot express a range that is counted from the end but stops before the end. For such a range, the
- * object's size is requested first.
- */
+/** HTTP cannot express a range that is counted from the end but stops before it. For such a range, the size is requested first. */
 async function resolveRange(
   bucket: RemoteBucket,
   key: string,

@@ -44,10 +44,7 @@ export interface RemoteStoreOptions {
   isPaced?: boolean;
 }
 
-/**
- * Implements ObjectStore on a remote bucket, whose methods each send a single request. This class adds key validation, range reads,
- * multipart uploads and pagination.
- */
+/** Implements ObjectStore on a bucket of single requests. It adds key validation, range reads, multipart uploads and pagination. */
 export class RemoteStore implements ObjectStore {
   readonly versions: StoreVersions | undefined;
   readonly folders: ObjectStore['folders'];

@@ -60,10 +60,7 @@ export async function uploadResumably(upload: ResumableUpload): Promise<void> {
 }
 
 class Session {
-  /**
-   * The size and checksum of the whole object. For a stream, they are known only once it has ended. For a file, they are known from the
-   * start.
-   */
+  /** The size and checksum of the whole object. For a file, they are known from the start, and for a stream only at its end. */
   total: UploadTotal | undefined;
   readonly #upload: ResumableUpload;
   readonly #uploadId: string;

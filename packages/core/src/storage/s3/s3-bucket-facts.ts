@@ -22,10 +22,7 @@ const NOT_SET = [
   'MethodNotAllowed',
 ];
 
-/**
- * Reads a bucket's versioning, object lock and lifecycle rules. Each read may fail without affecting the others, because credentials rarely
- * permit all three.
- */
+/** Reads a bucket's versioning, object lock and lifecycle rules. Each read may fail alone, because few credentials permit all three. */
 export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
   const unreadable: string[] = [];
   async function readSetting<Value>(what: string, work: Work<Value>): Promise<Value | undefined> {

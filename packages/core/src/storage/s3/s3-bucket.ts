@@ -123,7 +123,7 @@ export class S3Bucket implements RemoteBucket {
     // rclone 1.73 rejects a suffix range that is longer than the object, although RFC 9110 requires it to return the whole object.
     if (answer === undefined && 'last' in range) return await this.read(key, { from: 0 }, options);
     if (answer === undefined) return await this.#readNothing(key, options);
-    // The SDK's abort signal covers only the request, so the body is stopped here.
+    // An abort must also stop the body, which is still being read after the request has returned.
     const body = answer.Body as unknown as Readable;
     const stop = (): void => void body.destroy();
     options.signal?.addEventListener('abort', stop, { once: true });

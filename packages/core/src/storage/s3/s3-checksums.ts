@@ -41,10 +41,7 @@ function replaceCrc32(client: S3Client, checksums: Exclude<UploadChecksums, 'crc
   );
 }
 
-/**
- * Announces CRC-32 when a multipart upload starts. S3 accepts only the announced kind of checksum on the parts, and the SDK announces none
- * by itself.
- */
+/** Announces CRC-32 when a multipart upload starts. S3 accepts only the announced checksum on the parts, and the SDK announces none. */
 function announceCrc32(client: S3Client): void {
   client.middlewareStack.add(
     (next, context) => async (args) => {

@@ -176,10 +176,7 @@ export class S3Connection {
     return unreadableFile === undefined ? error : storeFailure({ ...described, unreadableFile });
   }
 
-  /**
-   * Returns a client for the current contents of the credential files. The existing client is reused if nothing has changed, or if only the
-   * access keys have.
-   */
+  /** Returns a client for the current credential files. The existing client is reused if at most the access keys have changed. */
   async #connect(action: string, signal: AbortSignal | undefined, mayFollowRegion = true): Promise<OpenedClient> {
     const settings = inRegion(await this.#source.read(), this.#region);
     this.#rememberSecrets(settings);

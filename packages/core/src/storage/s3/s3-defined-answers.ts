@@ -85,10 +85,7 @@ async function checkResponse(command: string, response: WireResponse): Promise<v
   if (rootElement(body) !== 'Error') assertDefined({ status, headers, body }, defined);
 }
 
-/**
- * Reads the whole body and replaces the stream by its bytes, which the SDK accepts as well.
- * @throws WrongAnswer when the body exceeds the maximum size.
- */
+/** Reads the whole body, up to `ANSWER_BYTES_MAX`, and replaces the stream by its bytes, which the SDK accepts as well. */
 export async function readWhole(response: WireResponse): Promise<Buffer> {
   const { body = EMPTY } = response;
   if (body instanceof Uint8Array) return Buffer.from(body.buffer, body.byteOffset, body.length);

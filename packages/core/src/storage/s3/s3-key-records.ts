@@ -62,10 +62,7 @@ async function profileRecords(text: string): Promise<KeyRecord[]> {
   }
 }
 
-/**
- * Parses a table such as CSV. Its header is the first line with two known field names, because a spreadsheet may put a title above the
- * header.
- */
+/** Parses a table such as CSV. Its header is the first line with two known field names, because a title may stand above it. */
 function tableRecords(text: string, isKnownName: (name: string) => boolean): KeyRecord[] | undefined {
   for (const delimiter of ',;\t|') {
     // A quoted cell may contain delimiters and line breaks. A cell may span lines only if its closing quote is at the end of the cell, so a

@@ -37,10 +37,7 @@ function pageOf(body: Buffer): ListPage | undefined {
   }
 }
 
-/**
- * Converts a page parsed by the SDK.
- * @throws EtcdOpsError STORE_REFUSED when the token for the next page is missing.
- */
+/** Converts a page that the SDK has parsed. */
 export function sdkListPage(
   page: ListObjectsV2CommandOutput,
   { prefix, store }: { prefix: string; store: string },

@@ -58,10 +58,7 @@ export class S3SettingsSource {
     };
   }
 
-  /**
-   * Determines the endpoint and region. The AWS SDK's configuration is ignored if the store is on a non-Amazon server, because that server
-   * may reject an AWS region.
-   */
+  /** Finds the endpoint and region. The SDK's configuration is ignored for a non-Amazon server, which may reject an AWS region. */
   async #findAddress(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
     const spec = this.#spec;
     const givenEndpoint = withScheme(spec.endpoint ?? values['endpoint']);

@@ -41,10 +41,7 @@ const CLOUDS = [
   'r2.cloudflarestorage.com',
   'storage.googleapis.com',
 ];
-/**
- * Matches the start of a cloud's endpoint host name, such as `s3.` or `oss-`. It is used to separate the endpoint from a bucket name in
- * front of it.
- */
+/** Matches the start of a cloud's endpoint host, such as `s3.` or `oss-`, to tell the endpoint from a bucket name in front of it. */
 const SERVICE = /^(?:s3|oss|cos|obs|tos)[.-]/;
 
 export function isAmazon(endpoint: string | undefined): boolean {
@@ -90,10 +87,7 @@ function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Sty
   return [...asTyped, inPath, inHost];
 }
 
-/**
- * Removes the bucket name from an endpoint such as `https://bucket.s3.example.com`. Returns undefined if the host does not begin with the
- * bucket name.
- */
+/** Removes the bucket name from an endpoint such as `https://bucket.s3.example.com`, or returns undefined if it has none. */
 function withoutBucket(endpoint: string, bucket: string): string | undefined {
   const url = new URL(endpoint);
   if (!url.hostname.startsWith(`${bucket}.`)) return undefined;

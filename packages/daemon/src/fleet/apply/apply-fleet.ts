@@ -151,10 +151,7 @@ async function connect(options: NatsOptions, fleet: Fleet, role: string): Promis
   return await connectBus({ ...access, name: `etcd-ops apply (${role})`, inboxPrefix: inboxPrefix(role) });
 }
 
-/**
- * Returns the connection settings for the NATS account OPS. They have the same servers and certificates as for the account CORE, but a
- * different user.
- */
+/** Returns the connection settings for the NATS account OPS: the same servers and certificates as for CORE, but another user. */
 function opsAccess(options: ApplyFleetOptions, { settings: { nats } }: Fleet): NatsOptions {
   const { natsCacert = nats?.caFile, natsCert = nats?.certFile, natsKey = nats?.keyFile } = options;
   const urls = options.nats ?? (nats === undefined ? undefined : [nats.url].flat());

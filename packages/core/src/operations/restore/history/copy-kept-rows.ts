@@ -64,10 +64,7 @@ class KeptRows {
     return this.#nextSurvivor === this.compaction.survivors.length;
   }
 
-  /**
-   * Returns whether a range of rows may include one that survives the compaction. The range has the positions [first, end), and ends at
-   * `lastRevision`.
-   */
+  /** Returns whether a survivor may be among the rows at the positions [first, end), which end at `lastRevision`. */
   hasAny(first: number, end: number, lastRevision: Revision): boolean {
     const { survivors, revision } = this.compaction;
     if (lastRevision >= revision) return true;

@@ -10,10 +10,7 @@ import type { DatabaseOutcome } from './keep-history.ts';
  */
 const FIRST_WRITE_BYTES = 64 * 1024;
 
-/**
- * Reports the size of the restored database, the history that it keeps, and whether it exceeds the quota. `compaction` is undefined if the
- * deltas were appended to the full snapshot.
- */
+/** Reports the restored database's size, history and quota state. `compaction` is undefined if the deltas were appended. */
 export function describeDatabase(
   bytes: number,
   compaction: Omit<Compaction, 'survivors'> | undefined,
@@ -39,10 +36,7 @@ export function describeDatabase(
   };
 }
 
-/**
- * Returns warnings in two cases: the restore dropped history that the original cluster may still have had, or the restored etcd would
- * refuse writes because of its quota.
- */
+/** Warns if the restore dropped history that the cluster may still have had, or if the restored etcd would exceed its quota. */
 export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
   const { bytes, quotaBytes = 0, compactRevision: revision, keptBy, dropped, liveBytes = bytes, overQuota } = outcome;
   const warnings: Warning[] = [];

@@ -7,12 +7,9 @@ import type { RestoreOptions } from '../restore-options.ts';
 import { fileBytesMax } from './file-size.ts';
 import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from './keep-history.ts';
 
-/**
- * The factor by which a restored database may be larger than the original cluster's database. This tolerance lets a restore simply append a
- * few deltas to the full snapshot.
- */
+/** The factor by which a restored database may exceed the original one, so that a restore can simply append a few deltas. */
 const GROWTH_MAX = 1.25;
-/** Added to the tolerated size, and the least size to which history is reduced. A small database so keeps its history. */
+/** Added to the tolerated size, and the least size to which history is reduced. It lets a small database keep its history. */
 const SLACK_BYTES = 4_000_000;
 /**
  * The uncertainty of a recorded database size. The size is sampled after about every MiB of changes. If the database was defragmented just
@@ -64,10 +61,7 @@ export interface HistoryLimits extends Quota {
   appendedBytesMax: number;
   /** The lowest allowed compact revision if the deltas are not appended. It is never below the full snapshot's own compact revision. */
   lowest: Revision;
-  /**
-   * What determined `lowest`: the caller's options (`request`), the original cluster's last compaction (`cluster`), or the compact revision
-   * of the full snapshot (`all`).
-   */
+  /** What determined `lowest`: the options (`request`), the cluster's last compaction (`cluster`), or the snapshot's own (`all`). */
   lowestBy: KeptBy;
   /**
    * The highest compact revision that the original cluster can have had, or Infinity if it is unknown. History after this revision is
