@@ -21,7 +21,6 @@ const VERSION_ARGUMENTS = {
 
 export type BinaryName = keyof typeof VERSION_ARGUMENTS;
 
-/** The requested server is not installed on this machine. */
 export class MissingBinaryError extends Error {
   override readonly name = 'MissingBinaryError';
 }

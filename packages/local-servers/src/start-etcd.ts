@@ -43,7 +43,6 @@ export interface StartEtcdOptions {
 export interface LocalEtcd extends AsyncDisposable {
   readonly version: string;
   readonly members: readonly LocalEtcdMember[];
-  /** Client URLs of all members. */
   readonly endpoints: string[];
   readonly peerUrls: string[];
   /** The value of `--initial-cluster`, such as `m1=http://127.0.0.1:1234,...`. A restore with the same members needs it. */
@@ -77,7 +76,6 @@ export async function planMembers(count: number, root: string): Promise<EtcdMemb
   }));
 }
 
-/** Returns the value of `--initial-cluster` for planned members. */
 export function initialClusterOf(plans: readonly EtcdMemberPlan[], tls?: EtcdTls): string {
   return plans.map((plan) => `${plan.name}=${peerUrlOf(plan, tls)}`).join(',');
 }

@@ -18,7 +18,6 @@ export interface HeapCollectorOptions {
   compactPauseMs?: number;
   pollMs?: number;
   now?: () => number;
-  /** CPU time of this process. */
   cpuMs?: () => number;
 }
 

@@ -22,7 +22,6 @@ export interface Logger {
   /** Something has changed. */
   info: Log;
   debug: Log;
-  /** Returns a logger that adds these fields to each line. */
   child: (fields: Readonly<Record<string, unknown>>) => Logger;
 }
 

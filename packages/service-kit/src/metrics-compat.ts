@@ -67,7 +67,6 @@ interface Sample {
   value: number;
 }
 
-/** Builds the text of one scrape from the current values of our own metrics. */
 class CompatPage {
   readonly #source: Metrics;
   readonly #names: Names;

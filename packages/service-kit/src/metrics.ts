@@ -43,7 +43,6 @@ export interface GaugeMetric<L extends Labels> extends Expecting<L> {
   set(labels: LabelsOf<L>, value: number): void;
   /** Returns the last value that was set. */
   value(labels: LabelsOf<L>): number | undefined;
-  /** Removes all series. */
   reset(): void;
 }
 export interface HistogramOptions<L extends Labels> extends Omit<MetricOptions<L>, 'zeros'> {
@@ -183,7 +182,6 @@ export class Metrics {
     return text;
   }
 
-  /** The names of the clusters for which metrics are exported. */
   get clusters(): readonly string[] {
     return [...this.#clusters];
   }

@@ -78,7 +78,6 @@ export class Series {
     for (const { values } of this.#groups.values()) values.delete(cluster);
   }
 
-  /** Removes all values. */
   reset(): void {
     for (const [key, { values, isExpected }] of this.#groups) {
       if (isExpected) values.clear();

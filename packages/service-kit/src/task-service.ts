@@ -133,7 +133,6 @@ function recoveryPurpose(task: Task): Purpose | undefined {
 class TaskTelemetry {
   /** Subjects of running tasks. */
   readonly #running = new Set<string>();
-  /** The reason why each waiting task is waiting. */
   readonly #waiting = new Map<Task, WaitReason>();
   readonly #logger: Logger;
   readonly #kind: Task['kind'];

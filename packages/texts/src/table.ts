@@ -4,7 +4,6 @@ import { visible } from './visible.ts';
 const GAP = '  ';
 /** Maximum length of the line below a heading. */
 const RULE_MAX = 80;
-/** Minimum width in which texts are wrapped. */
 const WRAP_WIDTH_MIN = 24;
 const CELL_INDENT = ' '.repeat(4);
 

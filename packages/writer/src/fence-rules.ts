@@ -188,12 +188,11 @@ function backsUpRejectedHistory({ isTimelineRejected, rows }: FenceEvidence): bo
   return isTimelineRejected === true && (rows === 'same' || rows === 'unknown');
 }
 
-/**
- * Returns whether a fence file has expired. Version 0.6 also created the file on an unconfirmed suspicion, and such a file expires at once.
- */
+/** Returns whether a fence file has expired. A file that version 0.6 created on an unconfirmed suspicion expires at once. */
 function hasExpired({ saved, rows }: FenceEvidence): boolean {
   if (saved === undefined) return false;
   if (!saved.isProven) return true;
   if (saved.reason === 'diverged') return rows === 'same';
+  // A clone's fence expires once the other host has been silent for longer than a reboot takes.
   return saved.otherSilentMs >= (saved.isOtherOnLoopback ? SLOW_REBOOT_MS : ORIGINAL_BOOT_MS);
 }

@@ -55,7 +55,6 @@ export interface CollectReport {
   swept: number;
   /** The number of object locks that were extended. It is set only with `retention.extendLocks`. */
   locksExtended?: number;
-  /** True when the run changed the repository. */
   changed: boolean;
 }
 
@@ -91,16 +90,16 @@ export async function collectGarbage(options: CollectOptions): Promise<CollectRe
   };
   const collection = await planCollection(settings);
   const { writers = [] } = collection.inventory;
-  if (dryRun || (await options.isOfOthers?.(writers)) === true) return reportOf(collection, undefined);
+  if (dryRun || (await options.isOfOthers?.(writers)) === true) return buildReport(collection, undefined);
   const { onRemoved, sweep } = options;
-  const watched = onRemoved === undefined ? {} : { onRemoved };
-  const done = await applyCollection(collection, { ...settings, sweep, ...watched });
+  const removalListener = onRemoved === undefined ? {} : { onRemoved };
+  const done = await applyCollection(collection, { ...settings, sweep, ...removalListener });
   // Also removes the test restore results and witnesses of removed snapshots. They are small, and not part of any backup.
   await Promise.all([
     removeObsoleteEvidence(store, collection.inventory, { nowMs: now(), signal }),
     removeOldWriters(store, writers, now()),
   ]);
-  return { ...reportOf(collection, done), ...blockedOf(collection, spec.retention.graceMs) };
+  return { ...buildReport(collection, done), ...describeBlocked(collection, spec.retention.graceMs) };
 }
 
 /** Returns the summary for the task history. It leaves out the list of kept objects, which only a preview needs. */
@@ -109,7 +108,7 @@ export function summarizeCollection(report: CollectReport) {
   return { ...rest, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } };
 }
 
-function blockedOf({ inventory, stage: { held } }: Collection, graceMs: number): Pick<CollectReport, 'blocked'> {
+function describeBlocked({ inventory, stage: { held } }: Collection, graceMs: number): Pick<CollectReport, 'blocked'> {
   const keys = new Set(held.flatMap(({ decision }) => decision.keys));
   const marks = inventory.retention?.marks.filter((mark) => markedKeys(mark).some((key) => keys.has(key))) ?? [];
   if (marks.length === 0) return {};
@@ -119,7 +118,8 @@ function blockedOf({ inventory, stage: { held } }: Collection, graceMs: number):
   return { blocked: { since: new Date(dueMs).toISOString(), fulls, by: `${purpose} (${holder})` } };
 }
 
-function reportOf({ plan, stage, losses }: Collection, done: CollectionReport | undefined): CollectReport {
+/** Builds the report. Without `done`, nothing was applied, and the report describes the plan as a dry run. */
+function buildReport({ plan, stage, losses }: Collection, done: CollectionReport | undefined): CollectReport {
   const removed = done?.removed ?? stage.remove;
   const problems = [...(done?.refused ?? []), ...(done?.recordsRefused ?? [])].map(({ key, problem }) => ({
     key,
@@ -137,6 +137,7 @@ function reportOf({ plan, stage, losses }: Collection, done: CollectionReport | 
     waiting: stage.waiting.length,
     held: stage.held.length,
     refused: {
+      // Refused in a recent run, refused in this run, or not tried in this run.
       count: stage.refused.length + problems.length + (done?.untried ?? 0),
       problems: problems.slice(0, SHOWN_MAX),
     },

@@ -48,8 +48,11 @@ export function createGarbageCollectorService(
 ): Service {
   const metrics = createGcMetrics(context.metrics);
   // Garbage collection and copying run in separate loops, so that a garbage collection never waits for a copy.
-  return withPeers(context, { service: NAME, stores: 'all' }, (own) =>
-    joinServices(NAME, [createCollectLoop(own, settings, metrics), createCopyLoop(own, settings, metrics)]),
+  return withPeers(context, { service: NAME, stores: 'all' }, (contextWithPeers) =>
+    joinServices(NAME, [
+      createCollectLoop(contextWithPeers, settings, metrics),
+      createCopyLoop(contextWithPeers, settings, metrics),
+    ]),
   );
 }
 
@@ -65,9 +68,10 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       const store = await context.openStore(spec.store);
       const retention = await collector.settleRetention(spec, { store, signal });
       const report = await collector.run({ ...spec, retention }, store, signal);
-      observe(metrics, cluster, report);
+      updateMetrics(metrics, cluster, report);
       // A dry run writes nothing.
       const keepOptions = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
+      // `keepSpec` saves the cluster's spec in the repository.
       const keptSpec = report.dryRun ? {} : await keepSpec(spec, { ...keepOptions, isWithoutLease: true });
       // `settleRetention` returns the spec's own object, unless a retention change is pending.
       const pendingFlag = retention !== spec.retention && { isRetentionHeld: true };
@@ -156,6 +160,7 @@ class Collector {
     const { bus, clock } = this.#context;
     const source = { ...(await readSpecSource(bus)), isScheduled: true };
     const arrival = { atMs: clock.now(), source, logger: this.#logger };
+    // A task with an outdated spec must not record that spec's retention in the repository.
     const dryRun = this.#settings.garbageCollectorDryRun || (await hasOutdatedRetention(bus, spec));
     return await settleRetention(store, spec, { ...arrival, destination, dryRun, isWithoutLease: true, signal });
   }
@@ -170,8 +175,9 @@ class Collector {
       return await this.#collect(spec, store, signal);
     }
     const { name: cluster } = spec;
+    // `allSettled` holds back a failure until retention has run.
     const [locks] = await Promise.allSettled([
-      keepLocked(store, { cluster, nowMs: this.#context.clock.now(), signal }),
+      extendObjectLocks(store, { cluster, nowMs: this.#context.clock.now(), signal }),
     ]);
     const report = await this.#collect(spec, store, signal);
     if (locks.status === 'rejected') throw locks.reason;
@@ -196,8 +202,8 @@ class Collector {
         const writer = await fleetId(this.#context.bus);
         const [other] = await otherWriters(store, { cluster, writer, nowMs: now(), listed, signal });
         if (other === undefined) return false;
-        const of = describeWriter(other.record);
-        this.#logger.warn('retention-left', { ...logFields, of });
+        const otherWriter = describeWriter(other.record);
+        this.#logger.warn('retention-left', { ...logFields, of: otherWriter });
         return true;
       },
       sweep: async () => await this.#sweep.run({ store, cluster, olderThanMs: orphanGraceMs, nowMs: now(), signal }),
@@ -257,7 +263,7 @@ export function createGcMetrics(metrics: Metrics) {
   };
 }
 
-function observe(metrics: GcMetrics, cluster: string, report: CollectReport): void {
+function updateMetrics(metrics: GcMetrics, cluster: string, report: CollectReport): void {
   for (const kind of KINDS) metrics.kept.set({ cluster, kind }, report.kept.byKind[kind] ?? 0);
   const { marked, waiting, held, refused, swept } = report;
   metrics.pending.set({ cluster, stage: 'marked' }, marked.count);
@@ -273,7 +279,7 @@ function observe(metrics: GcMetrics, cluster: string, report: CollectReport): vo
  * snapshot and the earlier deltas. Those objects must therefore stay locked for at least as long as the delta does.
  * @throws EtcdOpsError when the store has no locks, or refuses to extend a lock. The other locks are still extended.
  */
-async function keepLocked(
+async function extendObjectLocks(
   store: ObjectStore,
   { cluster, nowMs, signal }: { cluster: string; nowMs: number; signal: AbortSignal },
 ): Promise<number> {

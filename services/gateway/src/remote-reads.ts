@@ -52,7 +52,7 @@ export interface RemoteReadsOptions {
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
   /** Maps each cluster to the restorer replica that has opened the cluster's backups for reading. */
-  readonly #readers = new Map<string, string>();
+  readonly #replicaByCluster = new Map<string, string>();
 
   constructor(options: RemoteReadsOptions) {
     this.#options = options;
@@ -93,7 +93,7 @@ export class RemoteReads implements Reads {
   }
 
   async packedTree(momentRef: MomentRef, query: TreeQuery): Promise<Buffer> {
-    return await this.#packed({ ...momentRef, view: 'tree', query });
+    return await this.#askPacked({ ...momentRef, view: 'tree', query });
   }
 
   async usage(momentRef: MomentRef, query: UsageQuery): Promise<Usage> {
@@ -165,7 +165,7 @@ export class RemoteReads implements Reads {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#readers.clear();
+    this.#replicaByCluster.clear();
   }
 
   /**
@@ -184,21 +184,21 @@ export class RemoteReads implements Reads {
 
   /** Sends a read to a restorer. The response is cast without a check, because the HTTP API validates it. */
   async #ask<Answer>(request: ViewRequest): Promise<Answer> {
-    return (await unpack(await this.#packed(request))) as Answer;
+    return (await unpack(await this.#askPacked(request))) as Answer;
   }
 
   /**
    * Sends a read request to the restorer replica that has already opened this point in time. If there is none, any replica gets the
    * request.
    */
-  async #packed(request: ViewRequest): Promise<Buffer> {
-    const readerEndpoint = this.#readers.get(request.cluster);
+  async #askPacked(request: ViewRequest): Promise<Buffer> {
+    const readerEndpoint = this.#replicaByCluster.get(request.cluster);
     if (readerEndpoint !== undefined) {
       try {
         return await this.#askAt(readerEndpoint, request);
       } catch (error) {
         if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
-        this.#readers.delete(request.cluster);
+        this.#replicaByCluster.delete(request.cluster);
       }
     }
     // Any restorer replica may answer at the endpoint `view`.
@@ -212,13 +212,15 @@ export class RemoteReads implements Reads {
   async #askAt(endpoint: string, request: ViewRequest): Promise<Buffer> {
     let hasBegun = false;
     const read = (): Promise<Buffer> =>
+      // The callback runs for each progress message and page. `reader` is the endpoint of the replica that responds.
       requestPacked(this.#options.bus, { endpoint, request }, (reader) => {
         hasBegun = true;
-        if (reader !== undefined) this.#readers.set(request.cluster, reader);
+        if (reader !== undefined) this.#replicaByCluster.set(request.cluster, reader);
       });
     try {
       return await read();
     } catch (error) {
+      // The replica rejects a request for a page of a discarded response with USAGE.
       if (!hasBegun || !isEtcdOpsError(error, 'USAGE')) throw error;
       return await read();
     }

@@ -29,6 +29,7 @@ export function compactionTarget(
   const byCount = keepRevisions === undefined ? Infinity : head - keepRevisions;
   const byAge = keepMs === undefined ? Infinity : aged;
   const target = Math.min(stored, byCount, byAge);
+  // Revision 1 is the empty database, so there is nothing to compact up to it.
   return target > 1 ? target : undefined;
 }
 
@@ -76,6 +77,7 @@ export async function compactHistory(
   try {
     await member.compact(target, { physical: true, signal });
   } catch (error) {
+    // etcd has already been compacted to this revision or beyond.
     if (isEtcdOpsError(error, 'ETCD_COMPACTED')) return undefined;
     throw error;
   }
@@ -101,12 +103,14 @@ async function storedRevision(
     const { revision = Infinity } = stored;
     return stored.clusterId === clusterId && revision <= head ? revision : undefined;
   }
+  // With deltas, the uploader's position counts if etcd has the same changes at that revision.
   const position = (await positions(bus).get(positionKey(name)))?.value;
   if (position === undefined) return undefined;
   const history = await compareHistory(member, position, { signal, timeoutMs: timeouts.requestMs });
   return history === 'same' ? position.revision : undefined;
 }
 
+/** Returns the newest revision that the backups show to be older than `keepMs`. */
 async function agedRevision(
   { name, store }: ClusterSpec,
   keepMs: number,

@@ -24,7 +24,7 @@ export interface WitnessPlanInput {
 }
 
 /** The first etcd version whose members cache the hash that they compute during a compaction. */
-const FREE_SINCE = [3, 5, 5] as const;
+const CACHES_HASHES_SINCE = [3, 5, 5] as const;
 const SCAN_EVERY_MS = 3_600_000;
 /**
  * The smallest cluster in which a member may be asked to hash all its data. That member is blocked meanwhile, which in a smaller cluster
@@ -42,9 +42,9 @@ export function planWitness(input: WitnessPlanInput): WitnessPlan {
   const answering = members.filter(({ status, failure, isLearner }) => {
     return status !== undefined && failure === undefined && !isLearner;
   });
-  const free = answering.filter(({ status }) => keepsHashes(status!.version));
-  if (compactRevision > 0 && free.length > 0) {
-    if (compactRevision > lastCompactRevision) return { kind: 'free', members: free };
+  const withCachedHash = answering.filter(({ status }) => keepsHashes(status!.version));
+  if (compactRevision > 0 && withCachedHash.length > 0) {
+    if (compactRevision > lastCompactRevision) return { kind: 'free', members: withCachedHash };
     return { kind: 'none', reason: 'etcd has not been compacted since the last hash was recorded' };
   }
   if (mode === 'free') {
@@ -66,7 +66,7 @@ export function planWitness(input: WitnessPlanInput): WitnessPlan {
 /** Returns whether an etcd version caches the hash of a compaction. `version` has a form such as `3.5.16` or `3.6.0-rc.1`. */
 export function keepsHashes(version: string): boolean {
   const numbers = version.split(/[.-]/, 3).map(Number);
-  for (const [index, wanted] of FREE_SINCE.entries()) {
+  for (const [index, wanted] of CACHES_HASHES_SINCE.entries()) {
     const found = numbers[index] ?? 0;
     if (found !== wanted) return found > wanted;
   }

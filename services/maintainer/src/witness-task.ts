@@ -68,7 +68,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   }
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // Use the result of the previous task, which often makes a listing of the store unnecessary.
-  const previous = knownWitnesses(options.lastDone, timeline);
+  const fromLastTask = knownWitnesses(options.lastDone, timeline);
   const { members } = await readClusterView(etcd, {
     signal,
     timeoutMs: spec.timeouts.requestMs,
@@ -80,18 +80,19 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     ({ status, failure, isLearner }) => status !== undefined && failure === undefined && !isLearner,
   );
   if (healthy === undefined) return noWitness('no member answers');
-  const compactRevision = await readCompactRevision(memberOf(etcd, healthy), previous.compactRevision, call);
+  const compactRevision = await readCompactRevision(memberOf(etcd, healthy), fromLastTask.compactRevision, call);
   const planFrom = ({ compactRevision: lastCompactRevision, scanMs: lastScanMs }: LastWitnesses): WitnessPlan => {
     const mode = spec.proof.witnesses === 'follower' ? 'follower' : 'free';
     return planWitness({ members, compactRevision, mode, nowMs: clock.now(), lastCompactRevision, lastScanMs });
   };
-  const roughPlan = planFrom(previous);
-  if (roughPlan.kind === 'none') return noWitness(roughPlan.reason, { timeline, ...previous });
+  const preliminaryPlan = planFrom(fromLastTask);
+  if (preliminaryPlan.kind === 'none') return noWitness(preliminaryPlan.reason, { timeline, ...fromLastTask });
   // List only the hashes that were recorded at or after the compact revision. That is enough, because the revision of a hash is never below
   // its compact revision. In the mode `follower`, start at an earlier compaction, because the listing must also show when a member last
   // scanned all its data.
-  const since = spec.proof.witnesses === 'follower' ? previous.compactRevision : compactRevision;
+  const since = spec.proof.witnesses === 'follower' ? fromLastTask.compactRevision : compactRevision;
   const from = { timeline, revision: Math.max(1, since) };
+  // Something may be due, so the plan is made again with what the store really has.
   const stored = await readLastWitnesses(store, cluster, from, signal);
   const plan = planFrom(stored);
   if (plan.kind === 'none') return noWitness(plan.reason, { timeline, ...stored });
@@ -103,6 +104,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
   const collected: WitnessRecord[] = [];
   for (const view of asked) {
+    // Revision 0 asks for a full scan at the current revision.
     const record = await requestWitness(view, plan.kind === 'free' ? compactRevision : 0, {
       ...options,
       timeline,
@@ -112,7 +114,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   }
   // The cluster's history has diverged in the meantime, which began a new timeline. The hashes could belong to the old or the new timeline.
   if ((await readPosition(options))?.timeline !== timeline) return noWitness('a new timeline began meanwhile');
-  const distinct = distinctOf(collected);
+  const distinct = distinctHashes(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
     options.metrics.disagreements.add({ cluster });
     logger.error('members-disagree', {
@@ -124,6 +126,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   options.metrics.taken.add({ cluster }, distinct.length);
   const isFree = plan.kind === 'free';
   const updated: LastWitnesses = isFree ? { ...stored, compactRevision } : { ...stored, scanMs: clock.now() };
+  // `known` is what the next task starts from.
   const summary = {
     kind: plan.kind,
     known: { timeline, ...(distinct.length > 0 ? updated : stored) },
@@ -163,6 +166,7 @@ async function requestWitness(
       memberId: answer.memberId.toString(16),
       etcdVersion: version,
       revision: answer.revision,
+      // -1 means that etcd has never been compacted.
       compactRevision: answer.compactRevision > 0 ? answer.compactRevision : -1,
       hash: answer.hash,
       // A compaction computes its hash before it removes anything. A hash from a compaction therefore reports the previous compact
@@ -228,13 +232,13 @@ async function readLastWitnesses(
   if (newest === undefined) return { compactRevision: -1, scanMs: undefined };
   const record = await readWitness(store, newest.key, [], { signal });
   const lastMs = Math.max(...entries.map(({ askedAtMs }) => askedAtMs));
+  // The newest record is unreadable, so its compact revision is unknown.
   if (record === undefined) return { compactRevision: -1, scanMs: lastMs };
   // For a hash that was computed during a compaction, `revision` is the revision of that compaction.
   return { compactRevision: record.source === 'compaction' ? record.revision : record.compactRevision, scanMs: lastMs };
 }
 
-/** Keeps one record for each distinct hash. */
-function distinctOf(records: readonly WitnessRecord[]): WitnessRecord[] {
+function distinctHashes(records: readonly WitnessRecord[]): WitnessRecord[] {
   return [...new Map(records.map((one) => [`${one.revision}/${one.compactRevision}/${one.hash}`, one])).values()];
 }
 

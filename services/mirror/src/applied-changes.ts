@@ -16,7 +16,9 @@ export function withoutSkipped(
       if (skip.revision === revision.revision) changes = [];
       continue;
     }
+    // The revision is beyond both limits of this skip request.
     if (revision.observedMs > skip.beforeMs && revision.revision > (skip.upTo?.revision ?? 0)) continue;
+    // The prefix is given in the source's keys. `atTarget` maps it, and returns undefined if it lies outside the mirrored range.
     const prefix = atTarget(keyBytes(skip.deletionsBelow), mapping);
     if (prefix !== undefined) {
       changes = changes.filter(({ key, value }) => value !== undefined || !startsWith(key, prefix));
@@ -33,7 +35,8 @@ export function withoutSkipped(
 export function withLastChanges(revision: SourceRevision): SourceRevision {
   const { changes } = revision;
   if (changes.length < 2) return revision;
-  const last = new Map(changes.map((change) => [change.key.toString('latin1'), change]));
-  if (last.size === changes.length) return revision;
-  return { ...revision, changes: [...last.values()].toSorted((left, right) => left.sub - right.sub) };
+  const lastByKey = new Map(changes.map((change) => [change.key.toString('latin1'), change]));
+  if (lastByKey.size === changes.length) return revision;
+  // `sub` is a change's position within its revision.
+  return { ...revision, changes: [...lastByKey.values()].toSorted((left, right) => left.sub - right.sub) };
 }

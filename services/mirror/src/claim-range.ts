@@ -34,6 +34,7 @@ export async function claimRange(target: MirrorTarget, options: ClaimOptions): P
   const { checkpoint, requests } = target;
   if (requests.promotedMs !== undefined) throw mirrorIsPromoted(name);
   const isRepairDue = isRepairRequested(target);
+  // Without a checkpoint, this is the mirror's first run.
   if (checkpoint === undefined) {
     await refuseOccupied(options);
     return { mustCompare: false };
@@ -45,16 +46,13 @@ export async function claimRange(target: MirrorTarget, options: ClaimOptions): P
   return { mustCompare: mustCompare || foreignWrites === 'overwrite' };
 }
 
-/**
- * Checks that the target range is free for the mirror's first copy.
- * @throws EtcdOpsError MIRROR_RANGE_OCCUPIED if it is not.
- */
+/** Checks that the target range is free for the mirror's first copy. @throws EtcdOpsError MIRROR_RANGE_OCCUPIED if it is not. */
 export async function refuseOccupied(options: ClaimOptions): Promise<void> {
-  await refuseOverlap(options);
-  if (!options.replace) await refuseData(options);
+  await refuseOverlappingMirror(options);
+  if (!options.replace) await refuseExistingKeys(options);
 }
 
-async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<void> {
+async function refuseOverlappingMirror({ name, keys, mapping }: ClaimOptions): Promise<void> {
   for await (const page of keys.scan(Buffer.from(MIRRORS_PREFIX))) {
     for (const { key, value } of page) {
       const other = nameOfCheckpoint(key);
@@ -76,7 +74,7 @@ async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<voi
   }
 }
 
-async function refuseData({ keys, mapping }: ClaimOptions): Promise<void> {
+async function refuseExistingKeys({ keys, mapping }: ClaimOptions): Promise<void> {
   for await (const page of keys.scan(mapping.toPrefix, { keysOnly: true })) {
     const found = page.find(({ key }) => mapping.contains(key));
     if (found === undefined) continue;

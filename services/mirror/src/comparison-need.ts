@@ -17,8 +17,10 @@ export class ComparisonNeed {
   readonly #guard: RangeGuard;
   readonly #leases: MirrorLeases;
   readonly #logger: Logger;
+  /** Whether a resync is due. */
   isDue = false;
-  #awaitedMs: number | undefined;
+  /** When a promotion first began to wait for the resync. */
+  #waitBeganMs: number | undefined;
 
   constructor(guard: RangeGuard, leases: MirrorLeases, logger: Logger) {
     this.#guard = guard;
@@ -31,8 +33,8 @@ export class ComparisonNeed {
    * to the mirror's current revision. If the source is lost, those backups may never arrive, so the wait is limited.
    */
   isOverdue(nowMs: number): boolean {
-    this.#awaitedMs ??= nowMs;
-    return nowMs - this.#awaitedMs >= PROMOTION_WAIT_MS;
+    this.#waitBeganMs ??= nowMs;
+    return nowMs - this.#waitBeganMs >= PROMOTION_WAIT_MS;
   }
 
   /**
@@ -50,6 +52,7 @@ export class ComparisonNeed {
     this.noteLostLeases();
   }
 
+  /** Makes a resync due if leases have expired at the target, which has deleted their keys. */
   noteLostLeases(): void {
     if (!this.#leases.takeLost()) return;
     this.#logger.warn('mirror-leases-lost');

@@ -5,7 +5,6 @@ export interface WriteDifferencesOptions {
   limits?: TransactionLimits | undefined;
   /** How many transactions may be in flight. */
   pace: { readonly atOnce: number };
-  /** Writes one transaction. */
   write: (batch: readonly Difference[]) => Promise<void>;
 }
 
@@ -15,13 +14,14 @@ export async function writeDifferences(
   { limits = LIMITS_DEFAULT, pace, write }: WriteDifferencesOptions,
 ): Promise<number> {
   const running = new Set<Promise<void>>();
+  // The first failed write. Its error is wrapped, because a thrown value may be undefined.
   let failure: { error: unknown } | undefined;
   const start = async (batch: readonly Difference[]): Promise<void> => {
     while (running.size >= pace.atOnce) await Promise.race(running);
-    const one: Promise<void> = write(batch)
+    const writing: Promise<void> = write(batch)
       .catch((error: unknown) => void (failure ??= { error }))
-      .finally(() => running.delete(one));
-    running.add(one);
+      .finally(() => running.delete(writing));
+    running.add(writing);
   };
   let batch: Difference[] = [];
   let bytes = 0;

@@ -34,10 +34,11 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, f
   const { target, copier, need, logger, metrics, base } = options;
   const { timeline, revision } = state;
   metrics.state('copying');
-  const reason = reasonFor(state, options) ?? fallbackReason;
+  const reason = copyReason(state, options) ?? fallbackReason;
   logger.info('mirror-compared', { timeline, revision, reason });
   // Restoring the source begins a new timeline. The new timeline may contain changes that the user asked to skip on the old timeline, so
   // use the skip requests of both.
+  // With `base`, the copy honours the skips up to that state, so only the later ones can be undone.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.requests).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
@@ -48,15 +49,17 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, f
   if (mayHaveSkipped(skips, revision)) {
     logger.warn('mirror-skips-undone', { timeline, revision });
   }
+  // Checks whether other clients wrote to the range during the copy.
   await need.judge();
 }
 
 /** Returns whether a request to skip changes applies to anything after the state `base`, in the source history numbered `timeline`. */
 function isBeyond(skip: Skip, timeline: number, base: SourceState): boolean {
+  // On another timeline, only a request for a whole revision counts.
   return timeline === base.timeline ? liesAhead(skip, base) : 'revision' in skip;
 }
 
-function reasonFor({ timeline, revision }: SourceState, { target, need }: CopyWholeOptions): string | undefined {
+function copyReason({ timeline, revision }: SourceState, { target, need }: CopyWholeOptions): string | undefined {
   const { checkpoint } = target;
   if (checkpoint === undefined) return 'first-copy';
   if (checkpoint.copying === true) return 'interrupted-copy';

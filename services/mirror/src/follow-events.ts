@@ -57,10 +57,12 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
       // event. Detect that now, because an idle source sends no further message that would reveal the missing part.
       if (reason === 'incomplete' && lastSequence === sequence) {
         const { timeline, last } = decodeHeaders(headers);
-        if (timeline === from.timeline ? last > newestRead : timeline > from.timeline) return 'behind';
+        const isPartMissed = timeline === from.timeline ? last > newestRead : timeline > from.timeline;
+        if (isPartMissed) return 'behind';
       }
     }
     if (event?.kind === 'start') {
+      // Capture has begun on another timeline or at a later revision, so the stream has a gap.
       if (event.timeline !== from.timeline || event.revision > newestRead) return 'behind';
       // Report the number of pending messages now. This `start` event may be the last message of the stream, and then no later call would
       // report it.
@@ -72,6 +74,7 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
     const reader = new RevisionReader(mapping, target);
     const revisions = rows === undefined ? [] : reader.add(rows, 0, rows.rowCount, event!.observedMs);
     revisions.push(...reader.end());
+    // The TTLs are passed on only together with new revisions or at the end of the stream, when outdated ones have been corrected.
     if (revisions.length > 0 || pending === 0) {
       for (const [lease, ttlSeconds] of ttls) onTtl(lease, ttlSeconds);
       ttls.clear();

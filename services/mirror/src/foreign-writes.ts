@@ -2,14 +2,14 @@ import { latin1, monotonicMs, scanKeyValue, stretched, type Clock } from '@etcd-
 import type { EtcdKeys, Watch } from '@etcd-ops/etcd-client';
 import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 
-const REOPEN_MS = 1_000;
-const PROGRESS_MS = 20;
+const REOPEN_DELAY_MS = 1_000;
+const PROGRESS_POLL_MS = 20;
 /**
  * The number of progress responses to ignore on a watch that starts at a past revision. Old etcd versions may report progress before they
  * have sent the past events, which etcd sends only every 100 ms (`syncWatchersLoop`). The limit is a count instead of a duration, because a
  * timer would keep running while etcd is stalled.
  */
-const EARLY_ANSWERS = 15;
+const IGNORED_PROGRESS_COUNT = 15;
 /**
  * The maximum number of revisions to remember as possible writes by other clients. Further revisions can safely be dropped, because a
  * single write is enough to detect another client.
@@ -49,7 +49,6 @@ export class ForeignWrites implements Disposable {
   readonly #unclaimed = new Map<number, ForeignWrite>();
   /** The lowest revision for which some watch events may still be missing. */
   #nextRevision: number;
-  /** The revision of the newest event received. */
   #newestEventRevision = 0;
   /** The revision up to which etcd has confirmed that it sent all events. */
   #confirmedRevision = 0;
@@ -87,7 +86,9 @@ export class ForeignWrites implements Disposable {
     if (revision >= this.#nextRevision) this.#ownRevisions.add(revision);
     if (repeated.length === 0) return;
     this.#retriedKeys.set(revision, new Set(repeated.map(latin1)));
-    for (const [found, { key }] of this.#unclaimed) if (this.#mayBeOwnRetry(found, key)) this.#unclaimed.delete(found);
+    for (const [unclaimed, { key }] of this.#unclaimed) {
+      if (this.#mayBeOwnRetry(unclaimed, key)) this.#unclaimed.delete(unclaimed);
+    }
   }
 
   /** Returns what other clients wrote since the last call. MUST be called while no transaction of this mirror is in flight. */
@@ -97,7 +98,7 @@ export class ForeignWrites implements Disposable {
     return found;
   }
 
-  /** Waits until the watch has processed all events up to a revision, or until the timeout. */
+  /** Waits until the watch has processed all events up to a revision, or until the timeout. Returns false after the timeout. */
   async reach(revision: number, timeoutMs: number): Promise<boolean> {
     const deadline = monotonicMs(this.#clock) + stretched(timeoutMs);
     while (!this.#hasReached(revision) && !this.#stop.signal.aborted) {
@@ -105,7 +106,7 @@ export class ForeignWrites implements Disposable {
       this.#watch?.requestProgress();
       await new Promise<void>((resolve) => {
         this.#onMoved = () => void (this.#hasReached(revision) && resolve());
-        this.#clock.sleep(PROGRESS_MS).then(resolve, () => resolve());
+        this.#clock.sleep(PROGRESS_POLL_MS).then(resolve, () => resolve());
       });
     }
     return true;
@@ -115,6 +116,7 @@ export class ForeignWrites implements Disposable {
     return Math.max(this.#nextRevision - 1, this.#confirmedRevision) >= revision;
   }
 
+  /** Keeps a watch open. If etcd has compacted the revisions that it needs, it continues after the compact revision. */
   async #run(): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
@@ -126,7 +128,7 @@ export class ForeignWrites implements Disposable {
         this.#nextRevision = Math.max(this.#nextRevision, end.compactRevision + 1);
         continue;
       }
-      await this.#clock.sleep(REOPEN_MS, signal).catch(() => undefined);
+      await this.#clock.sleep(REOPEN_DELAY_MS, signal).catch(() => undefined);
     }
   }
 
@@ -137,7 +139,7 @@ export class ForeignWrites implements Disposable {
   async #scanForForeignPuts(): Promise<void> {
     for await (const page of this.#client.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
       for (const { key, modRevision } of page) {
-        if (modRevision > this.#since) this.#noteEvent(modRevision, false, () => key);
+        if (modRevision > this.#since) this.#noteEvent(modRevision, /* isDeletion */ false, () => key);
       }
     }
   }
@@ -150,7 +152,8 @@ export class ForeignWrites implements Disposable {
       signal: this.#stop.signal,
       sink: {
         created: (headerRevision) => {
-          if (headerRevision >= this.#nextRevision) answersToIgnore = EARLY_ANSWERS;
+          // The watch starts at a past revision.
+          if (headerRevision >= this.#nextRevision) answersToIgnore = IGNORED_PROGRESS_COUNT;
         },
         row: (revision, isDeletion, value) => {
           this.#newestEventRevision = revision;
@@ -172,6 +175,7 @@ export class ForeignWrites implements Disposable {
   #noteEvent(revision: number, isDeletion: boolean, keyOf: () => Buffer): void {
     if (revision < this.#nextRevision || this.#ownRevisions.has(revision)) return;
     const known = this.#unclaimed.get(revision);
+    // One example per revision is enough, except that a put replaces a deletion.
     if (known !== undefined && (isDeletion || !known.isDeletion)) return;
     // Let deletions fill only half of the map. Otherwise deletions caused by expired leases could fill it, and a put by another client
     // would go unrecorded.
@@ -181,6 +185,7 @@ export class ForeignWrites implements Disposable {
     this.#unclaimed.set(revision, { revision, key, isDeletion });
   }
 
+  /** Returns whether an earlier attempt of one of this mirror's retried transactions may have made this write. */
   #mayBeOwnRetry(revision: number, key: Uint8Array): boolean {
     return [...this.#retriedKeys].some(([last, keys]) => revision <= last && keys.has(latin1(key)));
   }

@@ -17,7 +17,6 @@ const FAILURE_LENGTH_MAX = 500;
 const REVOKE_MS_MAX = 2_000;
 
 export interface HeartbeatOptions {
-  /** The name of the mirror. */
   name: string;
   /** The client of the target cluster. */
   keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
@@ -39,7 +38,8 @@ export class Heartbeat implements AsyncDisposable {
   #progressMs: number;
   #failure: string | undefined;
   #lease = 0n;
-  #written = '';
+  /** The value that was last written to the heartbeat key. */
+  #lastValue = '';
   #beating: Promise<void> | undefined;
 
   constructor(options: HeartbeatOptions) {
@@ -81,20 +81,21 @@ export class Heartbeat implements AsyncDisposable {
   async #beat(): Promise<void> {
     const { keys } = this.#options;
     try {
+      // A TTL of 0 or less means that the lease has expired, and the key with it.
       if (this.#lease === 0n || (await keys.renewLease(this.#lease)) <= 0) {
         this.#lease = await keys.grantLease(TTL_SECONDS);
-        this.#written = '';
+        this.#lastValue = '';
       }
-      const sign = JSON.stringify(this.#sign());
-      if (sign === this.#written) return;
-      const { outcome } = await keys.write([], [{ key: this.#key, value: Buffer.from(sign), lease: this.#lease }]);
-      if (outcome === 'done') this.#written = sign;
+      const signText = JSON.stringify(this.#signOfLife());
+      if (signText === this.#lastValue) return;
+      const { outcome } = await keys.write([], [{ key: this.#key, value: Buffer.from(signText), lease: this.#lease }]);
+      if (outcome === 'done') this.#lastValue = signText;
     } catch {
       // Ignore the error, because the mirror's main loop reports failures of the target. The next heartbeat tries again.
     }
   }
 
-  #sign(): SignOfLife {
+  #signOfLife(): SignOfLife {
     const { clock, pollMs, isCopying } = this.#options;
     const limitMs = this.#failure === undefined ? STALL_MS + pollMs : FAILING_MS;
     const isStalled = !isCopying() && monotonicMs(clock) - this.#progressMs > limitMs;

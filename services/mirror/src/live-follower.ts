@@ -50,37 +50,40 @@ export interface LiveFollowerOptions {
  */
 export async function followLive(options: LiveFollowerOptions): Promise<'behind' | 'reached' | 'changed'> {
   const { writer, until, signal, clock, metrics, mustEnd, hasNewRequests, from } = options;
-  const last = typeof until === 'number' ? until : Infinity;
+  const lastWanted = typeof until === 'number' ? until : Infinity;
   const stop = new AbortController();
   const ended = AbortSignal.any([signal, stop.signal]);
-  let isAtEnd = false;
+  let isFeedAtEnd = false;
   let isBehind = false;
-  let reached = from.revision;
+  let newestReceived = from.revision;
   const feeding = options.feed.follow({
     onTtl: options.onTtl,
     signal: ended,
     from,
     onRevisions: async (revisions, pending) => {
-      const wanted = revisions.filter(({ revision }) => revision <= last);
+      const wanted = revisions.filter(({ revision }) => revision <= lastWanted);
       writer.add(wanted, monotonicMs(clock));
-      reached = Math.max(reached, revisions.at(-1)?.revision ?? 0);
-      isAtEnd = pending === 0;
+      newestReceived = Math.max(newestReceived, revisions.at(-1)?.revision ?? 0);
+      isFeedAtEnd = pending === 0;
       while (writer.isFull && !ended.aborted) await clock.sleep(FULL_PAUSE_MS, ended).catch(() => undefined);
     },
   });
   const reading = feeding.then((end) => void (isBehind = end === 'behind'));
+  // A failure of the feed is thrown where `reading` is awaited below. This handler only prevents an unhandled rejection.
   reading.catch(() => {});
   try {
     while (!signal.aborted) {
       if (await mustEnd()) return 'changed';
+      // `arrival` resolves when the next revisions are queued. It is read before the write, so that none is missed.
       const { arrival } = writer;
       // Save the current values of the flags before writing. They may change during the write, because more revisions can arrive and the
       // feed can reach its end.
       const wasBehind = isBehind;
-      const hasAll = reached >= last || (isAtEnd && until === 'latest');
+      const hasAll = newestReceived >= lastWanted || (isFeedAtEnd && until === 'latest');
       const outcome = await writer.step({ isLast: wasBehind || hasAll });
       if (outcome === 'changed') return 'changed';
-      metrics.behind(reached - writer.position);
+      metrics.behind(newestReceived - writer.position);
+      // `done` means that a transaction was written. Otherwise the queue is empty.
       if (outcome === 'done') continue;
       if (wasBehind) return 'behind';
       if (hasAll) return 'reached';

@@ -58,7 +58,7 @@ export class LiveSource implements ChangeFeed {
    */
   async newest(checkpoint: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;
-    const { clusterId, revision } = await this.#head();
+    const { clusterId, revision } = await this.#readHead();
     // A changed cluster id counts as a restore only if `mayBeOther` is set. Otherwise the copy rejects the source as a different cluster.
     const isRestored =
       checkpoint !== undefined &&
@@ -70,7 +70,7 @@ export class LiveSource implements ChangeFeed {
       timeline: (checkpoint?.source.timeline ?? 1) + (isRestored ? 1 : 0),
       isLive: true,
       open: async (signal) => ({
-        range: () => this.#range(revision, signal),
+        range: () => this.#scanRange(revision, signal),
         get: async (key) => (await this.#client.read([Buffer.from(key)]))[0],
         leaseTtlSeconds: (lease) => this.leaseTtlSeconds(lease),
         [Symbol.asyncDispose]: () => Promise.resolve(),
@@ -78,13 +78,14 @@ export class LiveSource implements ChangeFeed {
     };
   }
 
-  async #head(): Promise<{ clusterId: string; revision: number }> {
+  async #readHead(): Promise<{ clusterId: string; revision: number }> {
     const { prefix } = this.#options.mapping;
+    // Any read returns the cluster id and the revision in its header, so the key does not matter.
     const { clusterId, revision } = await this.#client.readTogether([watchedRange(prefix).key]);
     return { clusterId: clusterId.toString(16), revision };
   }
 
-  async *#range(revision: number, signal: AbortSignal): AsyncGenerator<FoundKey, void, undefined> {
+  async *#scanRange(revision: number, signal: AbortSignal): AsyncGenerator<FoundKey, void, undefined> {
     const { mapping, clock } = this.#options;
     const pages = this.#client.scan(mapping.prefix, { revision });
     for await (const page of paced(pages, { share: FOREGROUND_SHARE, clock, signal })) yield* page;
@@ -101,11 +102,12 @@ export class LiveSource implements ChangeFeed {
     let fragment = false;
     while (!signal.aborted) {
       const end = await this.#watch(position, options, fragment);
+      // If a revision was too large for one response, the next watch asks etcd to fragment it.
       fragment = typeof end === 'object' && isTooLargeToSend(end);
       if (end === 'late') return 'behind';
       if (end === 'other') {
         // Check again before giving up, because the member that served the watch may only have been briefly behind the other members.
-        const found = await this.#head();
+        const found = await this.#readHead();
         if (found.clusterId !== from.clusterId || found.revision < position.revision) return 'behind';
       } else if (end.kind === 'canceled' && end.compactRevision !== undefined) return 'behind';
       else if (end.kind === 'error') {
@@ -113,7 +115,7 @@ export class LiveSource implements ChangeFeed {
         // Send a regular request, so that the client fails over if the endpoint is down. The client changes endpoints only after a failed
         // request, and the next watch then uses the new endpoint. If the request throws, this feed ends, and the mirror logs the error and
         // starts again.
-        await this.#head();
+        await this.#readHead();
       }
       await this.#options.clock.sleep(RETRY_MS, signal).catch(() => undefined);
     }
@@ -134,6 +136,7 @@ export class LiveSource implements ChangeFeed {
   ): Promise<WatchEnd | 'other' | 'late'> {
     const { mapping, clock } = this.#options;
     const revisions = new WatchedRevisions(mapping);
+    // `quiet` decides when progress notifications prove that the range has had no changes.
     const quiet = new QuietRange();
     const start = position.revision;
     let cancelled: 'other' | 'late' | undefined;
@@ -147,6 +150,7 @@ export class LiveSource implements ChangeFeed {
     /** Passes revisions on to the mirror. `head` is the newest revision of the source that may have changed the range. */
     const deliver = (gathered: SourceRevision[], head: number): void => {
       position.revision = gathered.at(-1)?.revision ?? position.revision;
+      // The watch pauses until the mirror has accepted the revisions.
       watch.pause();
       backpressure = Promise.resolve(onRevisions(gathered, Math.max(0, head - position.revision))).then(() =>
         watch.resume(),
@@ -179,6 +183,7 @@ export class LiveSource implements ChangeFeed {
         // compact revision.
         progress: (head) => {
           if (isRevisionSplit) return;
+          // `passed` is an empty revision up to which the range is known to be unchanged.
           const passed = quiet.answer(head, clock.now());
           if (quiet.isQuiet) deliver(passed !== undefined && passed.revision > position.revision ? [passed] : [], 0);
         },

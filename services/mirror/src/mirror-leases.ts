@@ -8,23 +8,21 @@ import {
   recordOf,
 } from '@etcd-ops/etcd-client/mirror-records';
 
-/** How many times a lease is renewed within its TTL. */
 const RENEWALS_PER_TTL = 3;
 /** A lease without keys is kept this long, because the source may use it again. */
 const UNUSED_MS_MAX = 10 * 60_000;
 const RENEWALS_IN_PARALLEL = 16;
 const TICK_MS = 500;
 const RETRY_DEADLINE_MS = 60_000;
-/** The maximum number of keys that one transaction moves to another lease. */
 const MOVED_KEYS_MAX = 20;
 
 interface MirroredLease extends LeaseRecord {
+  /** When the lease was last used, and when its next renewal is due, by the monotonic clock. A `renewMs` of 0 means at once. */
   usedMs: number;
   renewMs: number;
 }
 
 export interface MirrorLeasesOptions {
-  /** Name of the mirror. */
   name: string;
   /** `none`: keys are written without a lease. */
   mode: 'keep' | 'none';
@@ -64,8 +62,9 @@ export class MirrorLeases {
    */
   readonly #expired = new Set<bigint>();
   /** The number of leases that expired while no mirror renewed them. etcd has deleted their keys. */
-  #lost = 0;
+  #lostCount = 0;
   #grants = 0;
+  /** How far the wall clock was ahead of the monotonic clock at the last renewal. */
   #wallAheadMs = Infinity;
 
   constructor(keys: EtcdKeys, options: MirrorLeasesOptions) {
@@ -84,18 +83,18 @@ export class MirrorLeases {
       // This process and another mirror process have each granted a target lease for the same source lease. Treat this process's lease as
       // expired, so that its keys are resynced.
       if (known !== undefined) {
-        this.#lost++;
+        this.#lostCount++;
         this.#moving.delete(known);
       }
-      const taken = { ...lease, usedMs, renewMs: 0 };
-      this.#bySource.set(lease.source, taken);
-      if (taken.before !== undefined) this.#moving.add(taken);
+      const loaded = { ...lease, usedMs, renewMs: 0 };
+      this.#bySource.set(lease.source, loaded);
+      if (loaded.before !== undefined) this.#moving.add(loaded);
     }
     await retry(() => this.#renewDue(), retries);
   }
 
   get hasLost(): boolean {
-    return this.#lost > 0;
+    return this.#lostCount > 0;
   }
 
   /** Checks whether each lease still exists at the target. A missing lease is granted again at its next use. */
@@ -107,8 +106,8 @@ export class MirrorLeases {
 
   /** Returns whether a lease has expired, and its keys were deleted, since the last call. */
   takeLost(): boolean {
-    const hasLost = this.#lost > 0;
-    this.#lost = 0;
+    const hasLost = this.#lostCount > 0;
+    this.#lostCount = 0;
     return hasLost;
   }
 
@@ -147,7 +146,6 @@ export class MirrorLeases {
     return await granting;
   }
 
-  /** Notes the TTL of a lease of the source. */
   learn(source: bigint, ttlSeconds: number): void {
     const known = this.#bySource.get(source);
     if (known === undefined || known.ttlSeconds === ttlSeconds) this.#regranted.delete(source);
@@ -174,10 +172,11 @@ export class MirrorLeases {
    * target, so that another process can finish an interrupted move. This method MUST be called while no transaction is in flight.
    */
   async moveRegranted(target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
+    // First finishes the moves that were interrupted. Then begins the new ones, and finishes those too.
     for (const lease of this.#moving) if ((await this.#moveKeys(lease, target)) === 'changed') return 'changed';
     // Iterate over a copy of the map. If the source grants a lease again during this loop, that lease's keys are moved by the next call.
     for (const [source, ttlSeconds] of [...this.#regranted]) {
-      await this.#replace(source, ttlSeconds);
+      await this.#beginMove(source, ttlSeconds);
       // Keep the entry if the source has granted the lease with yet another TTL in the meantime.
       if (this.#regranted.get(source) === ttlSeconds) this.#regranted.delete(source);
     }
@@ -185,7 +184,8 @@ export class MirrorLeases {
     return 'done';
   }
 
-  async #replace(source: bigint, ttlSeconds: number): Promise<void> {
+  /** Grants a counterpart with the new TTL, and begins the move. A counterpart without keys is simply forgotten. */
+  async #beginMove(source: bigint, ttlSeconds: number): Promise<void> {
     const known = this.#bySource.get(source);
     if (known === undefined || known.ttlSeconds === ttlSeconds) return;
     if ((await this.#client.keysOfLease(known.id)).length === 0) return await this.#forget(known);
@@ -200,14 +200,14 @@ export class MirrorLeases {
   }
 
   async #moveKeys(lease: MirroredLease, target: Pick<MirrorTarget, 'rewrite'>): Promise<'done' | 'changed'> {
-    const before = lease.before!.id;
-    const names = await this.#client.keysOfLease(before);
+    const oldLeaseId = lease.before!.id;
+    const names = await this.#client.keysOfLease(oldLeaseId);
     for (let start = 0, count = MOVED_KEYS_MAX; start < names.length;) {
       // Renew both the old and the new lease. If either expired during the move, etcd would delete its keys.
-      await Promise.all([this.#client.renewLease(before), this.#client.renewLease(lease.id)]);
+      await Promise.all([this.#client.renewLease(oldLeaseId), this.#client.renewLease(lease.id)]);
       const found = await this.#client.read(names.slice(start, start + count));
       const writes = found
-        .filter((one) => one.lease === before)
+        .filter((one) => one.lease === oldLeaseId)
         .map(({ key, value }) => ({ key, value, lease: lease.id }));
       const outcome = writes.length === 0 ? 'done' : await target.rewrite(writes);
       if (outcome === 'changed') return outcome;
@@ -216,7 +216,7 @@ export class MirrorLeases {
         continue;
       }
       // Keys that were not moved expire with their old lease, so the range must be resynced.
-      if (outcome !== 'done') this.#lost++;
+      if (outcome !== 'done') this.#lostCount++;
       start += count;
     }
     await this.#endMove(lease);
@@ -275,9 +275,10 @@ export class MirrorLeases {
     const now = monotonicMs(this.#options.clock);
     const ttlSeconds = await this.#client.renewLease(lease.id);
     const { before } = lease;
+    // `lease.before` is read again, because the move may have ended during the request.
     if (before !== undefined && (await this.#client.renewLease(before.id)) === 0 && lease.before !== undefined) {
       // The old lease has expired, so etcd has deleted the keys that were not moved yet.
-      this.#lost++;
+      this.#lostCount++;
       await this.#endMove(lease);
     }
     lease.renewMs = nextRenewal(now, Math.min(lease.ttlSeconds, before?.ttlSeconds ?? Infinity));
@@ -285,8 +286,9 @@ export class MirrorLeases {
       this.#options.onRenewed?.(lease.source);
       return await this.#endUnused(lease, now);
     }
+    // The counterpart has expired. That matters only if it has not been replaced or forgotten during the request.
     if (this.#bySource.get(lease.source) !== lease) return;
-    this.#lost++;
+    this.#lostCount++;
     this.#expired.add(lease.source);
     this.#bySource.delete(lease.source);
     this.#moving.delete(lease);
@@ -294,6 +296,7 @@ export class MirrorLeases {
 
   /** Stops renewing a lease whose keys are all deleted, so that it expires. */
   async #endUnused(lease: MirroredLease, now: number): Promise<void> {
+    // A lease is kept for at least twice its TTL.
     const unusedMsMax = Math.max(UNUSED_MS_MAX, lease.ttlSeconds * 2_000);
     // A lease that is being replaced is still in use, because its keys may be attached to either the old or the new lease.
     const isUnused = (): boolean =>

@@ -48,9 +48,10 @@ export class Mirror implements Disposable {
   readonly #survey: SourceSurvey;
   /** Applies changes from the backups. It is undefined if the mirror has no repository. */
   readonly #backups: RepositoryFollower | undefined;
-  readonly #states: Pick<RepositoryFollower, 'catchUp' | 'compareAgain'>;
+  /** Brings the target to a newer state of the source, which comes from the running source or else from the backups. */
+  readonly #stateFollower: Pick<RepositoryFollower, 'catchUp' | 'compareAgain'>;
   /** The target's revision when the checkpoint was read. */
-  #head = 0;
+  #targetHead = 0;
 
   constructor(options: MirrorOptions) {
     this.#options = options;
@@ -62,6 +63,7 @@ export class Mirror implements Disposable {
       onWritten: (revision, repeated) => this.#guard.claim(revision, repeated),
       onRetry: ({ error, delayMs }) => {
         heartbeat?.failed(error);
+        // The first, quick retries are not logged.
         if (delayMs >= RETRY_MS) logger.warn('mirror-target-failed', { error, delayMs });
       },
     });
@@ -81,7 +83,7 @@ export class Mirror implements Disposable {
         await this.#checkRange();
         await heartbeat?.start();
       },
-      onPlanned: (differences) => this.#surveyAll(differences),
+      onPlanned: (differences) => this.#surveyChanges(differences),
       onBegun: () => this.#guard.watch(),
     });
     this.#resync = new ComparisonNeed(this.#guard, this.#leases, logger);
@@ -94,9 +96,9 @@ export class Mirror implements Disposable {
         ...parts,
         repository,
         ttls: this.#ttls,
-        newWriter: () => this.#writer(),
+        newWriter: () => this.#newWriter(),
       });
-    this.#states = live === undefined ? this.#backups! : new ClusterFollower(live, { ...options, ...parts });
+    this.#stateFollower = live === undefined ? this.#backups! : new ClusterFollower(live, { ...options, ...parts });
   }
 
   /** Returns the mirror's position, as stored at the target. */
@@ -122,7 +124,8 @@ export class Mirror implements Disposable {
       return await this.#runUntilPromoted();
     }
     const point = await this.#options.repository!.find(restoreTo, { signal: this.#options.signal, allowOlder });
-    await this.#resync.judge(this.#head);
+    // `judge` checks whether other clients wrote to the range, up to the given revision of the target.
+    await this.#resync.judge(this.#targetHead);
     const { checkpoint } = this.#target;
     const canBeUpToDate = checkpoint !== undefined && isAtWholeRevision(checkpoint) && !this.#resync.isDue;
     if (canBeUpToDate && checkpoint.revision === point.plan.revision && isSameHistory(checkpoint, point)) return false;
@@ -136,6 +139,7 @@ export class Mirror implements Disposable {
     return true;
   }
 
+  /** Runs until the requested promotion, and throws if its revision is not in the backups. Returns whether the target changed. */
   async #runUntilPromoted(): Promise<boolean> {
     const before = this.#target.checkpointRevision;
     for (;;) {
@@ -180,7 +184,7 @@ export class Mirror implements Disposable {
     }
   }
 
-  /** Runs one iteration of `run`. The checkpoint and the user's commands determine what it does. */
+  /** Runs one iteration of `run`, as the checkpoint and the user's commands determine. `wait` means that there is nothing to do for now. */
   async #step(): Promise<'promoted' | 'wait' | 'again'> {
     const { requests, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
@@ -188,12 +192,13 @@ export class Mirror implements Disposable {
     // time.
     if (checkpoint !== undefined) refuseOther(checkpoint, this.#options);
     if (requests.promotedMs !== undefined) return 'promoted';
+    // During an unfinished copy, the target is at no revision of the source.
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
-    const hasEnded = position !== undefined && hasReachedEnd(requests, position);
+    const isAtPromotion = position !== undefined && hasReachedEnd(requests, position);
     // Check for writes by other clients only while the mirror has not reached the revision of the promotion. From that revision on, clients
     // are allowed to write to the target.
-    if (!hasEnded) await this.#resync.judge();
-    if (!hasEnded && (await this.#boundSkips())) return 'again';
+    if (!isAtPromotion) await this.#resync.judge();
+    if (!isAtPromotion && (await this.#boundSkips())) return 'again';
     metrics.state(requests.paused === true ? 'paused' : 'following');
     if (requests.paused === true) {
       heartbeat?.progress();
@@ -204,17 +209,20 @@ export class Mirror implements Disposable {
     // A large revision is written in several transactions. Rolling back a partly written revision needs a resync, because only a backup has
     // the earlier values.
     if (position !== undefined && this.#backups && mustUndoPart(requests, position)) this.#resync.isDue = true;
-    const mustResyncFirst = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
+    // A due resync comes first, unless a promotion has already waited too long for it.
+    const mustResyncFirst = this.#resync.isDue && !(isAtPromotion && this.#resync.isOverdue(monotonicMs(clock)));
     if (position !== undefined && mustResyncFirst) return await this.#compareAgain(position);
     // The promotion needs neither NATS nor the repository, because the source may be lost.
-    if (hasEnded) return await this.#promote();
-    const liveOrigin = delayMs === 0 || requests.promoteAt !== undefined ? await this.#origin() : undefined;
+    if (isAtPromotion) return await this.#promote();
+    // A delayed mirror reads only the backups, until a promotion needs the newest changes.
+    const liveOrigin = delayMs === 0 || requests.promoteAt !== undefined ? await this.#liveOrigin() : undefined;
     if (position !== undefined && liveOrigin !== undefined && !endsOnLaterTimeline(requests, position)) {
       const outcome = await this.#follow(liveOrigin, position);
       if (outcome === 'reached') return await this.#promote();
       if (outcome === 'changed') return 'again';
     }
-    const hasMoved = await this.#states.catchUp();
+    // The live changes are not available, or do not continue the target's position, so the mirror catches up from a state of the source.
+    const hasMoved = await this.#stateFollower.catchUp();
     // Report progress if the target has advanced, or if the mirror is deliberately delayed. Finding no newer backup does not count as
     // progress by itself, because the source may have changes that are not backed up yet.
     if (hasMoved || delayMs > 0) heartbeat?.progress();
@@ -244,12 +252,13 @@ export class Mirror implements Disposable {
    * meanwhile. This method therefore first sets `mustCompare` in the stored checkpoint, so that a restarted mirror also resyncs.
    */
   async #compareAgain(position: Checkpoint): Promise<'wait' | 'again'> {
+    // `advance` sets the version and the writer itself. With no changes, it writes only the checkpoint.
     const { version: _, writer: __, ...rest } = position;
-    const isStored = position.mustCompare === true;
-    if (!isStored && (await this.#target.advance([], { ...rest, mustCompare: true })) !== 'done') {
+    const isFlagStored = position.mustCompare === true;
+    if (!isFlagStored && (await this.#target.advance([], { ...rest, mustCompare: true })) !== 'done') {
       throw new RequestsChanged();
     }
-    const outcome = await this.#states.compareAgain(position);
+    const outcome = await this.#stateFollower.compareAgain(position);
     if (outcome === 'again') this.#options.heartbeat?.progress();
     return outcome;
   }
@@ -263,14 +272,15 @@ export class Mirror implements Disposable {
 
   /** Checks that the mirror may write to its key range at the target, and starts to watch that range for writes by other clients. */
   async #begin(): Promise<void> {
-    this.#head = await loadTarget(this.#target, this.#options.keys);
+    this.#targetHead = await loadTarget(this.#target, this.#options.keys);
     const { mustCompare } = await claimRange(this.#target, this.#options);
     this.#resync.isDue = mustCompare;
     await this.#leases.load();
-    await this.#resync.begin(this.#head, this.#options);
+    await this.#resync.begin(this.#targetHead, this.#options);
     const { checkpoint } = this.#target;
     if (checkpoint === undefined || checkpoint.copying === true) return;
     noteReached(this.#target, this.#options.metrics);
+    // The rest updates the stored checkpoint if necessary. `changedKey` is dropped, because `claimRange` has dealt with that write.
     const { version: _, writer: __, changedKey, part, ...rest } = checkpoint;
     // A revision may have been only partly written. If the changes come from an etcd watch, write that revision again from its start,
     // because a watch numbers the changes within a revision differently than the NATS event stream does.
@@ -280,7 +290,8 @@ export class Mirror implements Disposable {
     // Resync if the `leases` option has changed. No resync is needed if the option changed to `none` and the target has no mirrored leases.
     if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#resync.isDue = true;
     const { isDue } = this.#resync;
-    if (changedKey === undefined && !mustRepeat && !isOtherMode && (!isDue || rest.mustCompare === true)) return;
+    const isResyncRecorded = !isDue || rest.mustCompare === true;
+    if (changedKey === undefined && !mustRepeat && !isOtherMode && isResyncRecorded) return;
     const next: NewCheckpoint = { ...rest, leases, ...(part === undefined ? {} : { part: mustRepeat ? 0 : part }) };
     await this.#target.advance([], isDue ? { ...next, mustCompare: true } : next);
   }
@@ -292,7 +303,7 @@ export class Mirror implements Disposable {
   }
 
   /** Returns the source of live changes, or undefined while there are only backups. */
-  async #origin(): Promise<LiveSource | Bus | undefined> {
+  async #liveOrigin(): Promise<LiveSource | Bus | undefined> {
     return this.#options.live ?? (await this.#options.events?.());
   }
 
@@ -302,7 +313,7 @@ export class Mirror implements Disposable {
       clock,
       metrics,
       signal,
-      writer: this.#writer(),
+      writer: this.#newWriter(),
       feed: origin instanceof LiveSource ? origin : eventFeed(origin, this.#target, this.#options),
       from: { ...from.source, revision: from.revision },
       until: this.#target.requests.promoteAt,
@@ -312,7 +323,7 @@ export class Mirror implements Disposable {
         await this.#resync.judge();
         return this.#resync.isDue || this.#leases.hasLost;
       },
-      hasNewRequests: async () => (await this.#target.hasChanged()) || (await this.#origin()) !== origin,
+      hasNewRequests: async () => (await this.#target.hasChanged()) || (await this.#liveOrigin()) !== origin,
     });
   }
 
@@ -331,7 +342,7 @@ export class Mirror implements Disposable {
     return 'promoted';
   }
 
-  #writer(): RevisionWriter {
+  #newWriter(): RevisionWriter {
     const { mapping, clock, metrics } = this.#options;
     return new RevisionWriter({
       target: this.#target,
@@ -340,7 +351,7 @@ export class Mirror implements Disposable {
       clock,
       skips: skipsOn(this.#target.checkpoint!.source.timeline, this.#target.requests),
       ttlOf: (lease, arrivedMs) => this.#ttls.of(lease, arrivedMs),
-      onPlanned: ({ changes }) => this.#surveyAll(changes),
+      onPlanned: ({ changes }) => this.#surveyChanges(changes),
       onWritten: (transaction) => {
         metrics.written(transaction, clock.now());
         this.#options.heartbeat?.progress();
@@ -348,7 +359,8 @@ export class Mirror implements Disposable {
     });
   }
 
-  #surveyAll(changes: readonly { key: Buffer; value: Buffer | undefined }[]): void {
+  /** Passes the planned changes to the survey, which warns if the mirror would make encrypted Kubernetes values unreadable. */
+  #surveyChanges(changes: readonly { key: Buffer; value: Buffer | undefined }[]): void {
     for (const { key, value } of changes) this.#survey.see(key, value);
   }
 

@@ -11,7 +11,6 @@ export interface Position {
   part: number;
 }
 
-/** Limits of one request to the target. */
 export interface TransactionLimits {
   changes: number;
   bytes: number;
@@ -52,6 +51,7 @@ export function planTransaction(
   let position = from;
   let observedMs = 0;
   for (const next of queue) {
+    // The target already has this revision.
     if (next.revision <= position.revision) {
       taken++;
       continue;
@@ -65,8 +65,9 @@ export function planTransaction(
     const fits = changes.length + remaining.length <= limits.changes && bytes + size <= limits.bytes;
     const names = remaining.map(({ key }) => key.toString('latin1'));
     if (!fits || names.some((name) => keys.has(name))) {
+      // The revision waits for the next transaction. If it is too large even alone, it is split, unless it has only one change.
       if (changes.length > 0) break;
-      if (remaining.length > 1) return { ...firstPart(remaining, next, limits), taken };
+      if (remaining.length > 1) return { ...planFirstPart(remaining, next, limits), taken };
     }
     changes.push(...remaining);
     for (const name of names) keys.add(name);
@@ -78,14 +79,14 @@ export function planTransaction(
   return position === from ? undefined : { changes, position, observedMs, taken };
 }
 
-/** Plans the first part of a revision that does not fit into one transaction. */
-function firstPart(
+function planFirstPart(
   remaining: readonly SourceChange[],
   { revision, observedMs }: SourceRevision,
   limits: TransactionLimits,
 ): Omit<PlannedTransaction, 'taken'> {
   let bytes = sizeOf(remaining[0]!);
   let count = 1;
+  // At least one change is left over, so that a later transaction completes the revision.
   while (count < remaining.length - 1 && count < limits.changes && bytes + sizeOf(remaining[count]!) <= limits.bytes) {
     bytes += sizeOf(remaining[count++]!);
   }

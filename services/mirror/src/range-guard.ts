@@ -13,7 +13,7 @@ const FOREIGN_WAIT_MS = 3_000;
  * How long to wait for etcd to report other clients' writes when the mirror starts, and before a copy. This wait is longer, because the
  * watch may have to be reopened, or the names of all keys may have to be read.
  */
-const PAST_WAIT_MS = 60_000;
+const PATIENT_WAIT_MS = 60_000;
 
 export interface RangeGuardOptions {
   /** The client of the target cluster. */
@@ -83,12 +83,13 @@ export class RangeGuard implements Disposable {
    * @throws EtcdOpsError MIRROR_RANGE_CHANGED if the other process found a write by another client, or the checkpoint is missing.
    */
   async reload(): Promise<'equal' | 'changed'> {
-    const before = this.#target.checkpointRevision;
+    const previousRevision = this.#target.checkpointRevision;
     const head = await this.#target.load();
     const { checkpoint, checkpointRevision, isOwn } = this.#target;
-    if (checkpoint === undefined && before > 0) throw checkpointGone();
-    // Detect a target that was restored from a backup. Such a target has an old checkpoint, which this process has already replaced.
-    const isKnown = checkpointRevision === before || (isOwn && checkpointRevision > before);
+    if (checkpoint === undefined && previousRevision > 0) throw checkpointGone();
+    // The checkpoint is known if it is unchanged, or if this process has advanced it. An older checkpoint of this process is not known: it
+    // means that the target was restored from a backup.
+    const isKnown = checkpointRevision === previousRevision || (isOwn && checkpointRevision > previousRevision);
     if (checkpoint === undefined || isKnown) return 'equal';
     this.#isTakenOver = true;
     this.watch(head);
@@ -129,13 +130,14 @@ export class RangeGuard implements Disposable {
     if (this.#isReplacing || isRepairRequested(this.#target) || this.#target.checkpoint?.copying === true) {
       return 'equal';
     }
-    await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
+    await this.#foreign?.reach(revision, isPatient ? PATIENT_WAIT_MS : FOREIGN_WAIT_MS);
     const otherWrites = this.#foreign?.take() ?? [];
     if (otherWrites.length === 0) return 'equal';
     // Ignore deletions if leases have expired, because etcd itself deletes the keys of an expired lease. Also ignore them if a resync is
     // already due, because expired leases may be the reason for that resync.
     const ignoresDeletions = isDue || (await this.#options.hasLostLeases());
     const [first, ...more] = ignoresDeletions ? otherWrites.filter(({ isDeletion }) => !isDeletion) : otherWrites;
+    // Only deletions were found, and they were ignored. A resync writes their keys again.
     if (first === undefined) return 'changed';
     if (await this.#target.isTakenOver()) throw new RequestsChanged();
     const key = keyText(first.key);
@@ -143,6 +145,7 @@ export class RangeGuard implements Disposable {
     logger.warn('mirror-foreign-write', { key, revision: first.revision, more: more.length });
     if (foreignWrites === 'report') return 'equal';
     if (foreignWrites === 'overwrite') return 'changed';
+    // The key is recorded in the checkpoint, so that a restarted mirror refuses to continue too.
     const { version: _, writer: __, ...checkpoint } = this.#target.checkpoint!;
     await this.#target.advance([], { ...checkpoint, changedKey: key });
     throw rangeChanged(key);

@@ -32,6 +32,7 @@ export interface CopiedOnto {
 export async function refuseSource(state: SourceState, opened: ReadableState, onto: CopiedOnto): Promise<void> {
   const { name, cluster, mapping, target, isOtherCluster } = onto;
   const key = checkpointKey(name);
+  // If the source's state contains this mirror's own checkpoint, the target is certainly the source.
   const checkpoint = await unlessDenied(() => opened.get(key));
   if (checkpoint !== undefined && target.isOwnCheckpoint(key, checkpoint.value)) throw selfMirrorError(mapping);
   // Skip the check if the target has a checkpoint, because the check already passed before the initial copy.
@@ -53,29 +54,32 @@ async function mayBeSource(
   { mapping, keys, target }: CopiedOnto,
 ): Promise<boolean> {
   const found = await oldestKeys(keys, mapping);
-  let compared = 0;
-  let equal = 0;
+  let comparedCount = 0;
+  let equalCount = 0;
   for (const targetKey of found) {
     // The key was created after the revision of the source's state, so it cannot be compared.
     if (targetKey.createRevision > revision) continue;
+    // The array tells a missing key (`[undefined]`) from a denied read (undefined).
     const answer = await unlessDenied(async () => [await opened.get(targetKey.key)]);
     if (answer === undefined) continue;
-    compared++;
-    if (answer[0]?.createRevision === targetKey.createRevision) equal++;
+    comparedCount++;
+    if (answer[0]?.createRevision === targetKey.createRevision) equalCount++;
   }
-  if (compared === 0) return found.length > 0 && target.clusterId.toString(16) === clusterId;
+  // With nothing to compare, the cluster IDs decide after all. An empty target has nothing to lose.
+  if (comparedCount === 0) return found.length > 0 && target.clusterId.toString(16) === clusterId;
   // Require only half of the keys to match. If the source was restored to an earlier revision, the keys created after that revision differ.
-  return equal * 2 >= compared;
+  return equalCount * 2 >= comparedCount;
 }
 
 /** Returns keys of the target that are likely to be unchanged. */
 async function oldestKeys(keys: EtcdKeys, { prefix, toPrefix }: KeyMapping): Promise<FoundKey[]> {
+  // The shorter prefix has more keys. If the etcd user may not read it, the target prefix is used.
   const wider = prefix.length < toPrefix.length ? prefix : toPrefix;
-  const found = (await unlessDenied(() => firstNames(keys, wider))) ?? (await firstNames(keys, toPrefix));
+  const found = (await unlessDenied(() => firstPageOfKeys(keys, wider))) ?? (await firstPageOfKeys(keys, toPrefix));
   return found.toSorted((left, right) => left.createRevision - right.createRevision).slice(0, COMPARED_KEYS);
 }
 
-async function firstNames(keys: EtcdKeys, prefix: Buffer): Promise<FoundKey[]> {
+async function firstPageOfKeys(keys: EtcdKeys, prefix: Buffer): Promise<FoundKey[]> {
   for await (const page of keys.scan(prefix, { keysOnly: true })) {
     const found = page.filter(({ key }) => !isReserved(key));
     if (found.length > 0) return found;

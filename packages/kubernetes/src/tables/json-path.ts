@@ -1,7 +1,6 @@
 import { listIn, objectIn } from '../objects/object-facts.ts';
 import type { JsonValue } from '../objects/stored-object.ts';
 
-/** Returns the values that a path selects. */
 export type JsonPath = (value: JsonValue) => JsonValue[];
 
 const NAME_CHARACTER = String.raw`(?:\\.|[^\s.,[\]$@{}])`;

@@ -13,10 +13,7 @@ export interface Secret {
   values: SecretValues;
 }
 
-/**
- * Reads a Secret from the API server. Returns undefined if it does not exist.
- * @throws KubernetesError
- */
+/** Reads a Secret from the API server. Returns undefined if it does not exist. @throws KubernetesError */
 export type ReadSecret = (reference: SecretReference) => Promise<Secret | undefined>;
 
 export interface SecretFilesOptions {

@@ -23,7 +23,6 @@ export interface FailureDescription {
   isWhyOmitted?: true;
 }
 
-/** A `FailureDescription` in both languages. */
 export type FailureTexts = Readonly<Record<'message' | 'why' | 'remedy', LocalizedText>>;
 
 export function failureInLanguage({ message, why, remedy }: FailureTexts, language: Language): FailureDescription {

@@ -12,12 +12,10 @@ import type { LocalizedText } from '../language.ts';
 import { containsRepositories } from './old-locations.ts';
 import { azureAccount, intendedLocation, isServerAddress, isStoreAddress } from './store-addresses.ts';
 
-/** Location of repositories, parsed from one text. */
 export interface BucketLocation {
   provider: StoreProvider;
   /** The name of a bucket, or a local folder. */
   bucket: string;
-  /** A folder inside the bucket. */
   folder?: string;
   /** The storage account and endpoint, if the text contains the host name of an Azure account. */
   account?: string;
@@ -56,7 +54,6 @@ const MAYBE_OTHER_HOST =
  * Parses a location as users write it: a folder, the name of a bucket, `bucket/folder`, `s3://bucket/folder`, `oss://...` or `file:///...`.
  * A text that looks like a remote store is never used as the name of a new local folder. Otherwise backups that are meant to be off-site
  * would stay on this host.
- * @param provider The provider, if it was given separately.
  * @param directory The directory against which relative paths are resolved.
  * @throws ValueError if the text contradicts the provider, or the store is not supported.
  */

@@ -31,7 +31,6 @@ export interface OldLocation {
  * Detects backups in the folder that a `--bucket` value meant in earlier versions. Those versions took every value as a literal folder
  * name, including `s3://b/p`, `~/b` and names with quotes or line breaks. Starting a new repository in another location would hide these
  * backups, so the result tells the user how to keep using them. Returns undefined if there are no such backups.
- * @param written The value as the user gave it.
  * @param now The folder that the value means in this version, or undefined for a remote bucket.
  */
 export function oldBucket(written: string, now: string | undefined, directory = '.'): OldLocation | undefined {

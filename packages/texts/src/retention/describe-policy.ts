@@ -6,7 +6,6 @@ import { ownText } from '../language-env.ts';
 /** A retention policy to display. `heldUntil` is when a pending, shorter retention will replace it. */
 export type ShownRetention = PolicySettings & { heldUntil?: string };
 
-/** Summarises in a few words what a retention policy keeps. */
 export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): LocalizedText {
   const { windowMs, deltaRetention } = retentionPolicyOf(settings);
   const [name, window] = [policyNameOf(settings), describeDuration(windowMs)];
@@ -29,7 +28,6 @@ export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): Loc
   };
 }
 
-/** Describes a retention policy in a sentence or two. */
 export function describePolicy(settings: PolicySettings): string {
   const { deltaRetention, windowMs, timeZone } = retentionPolicyOf(settings);
   const rules = Object.entries(describeSettings(settings)).map(([name, value]) => describeKeepRule(name, value));

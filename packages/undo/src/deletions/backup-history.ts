@@ -83,7 +83,6 @@ export class BackupHistory implements AsyncDisposable {
     );
   }
 
-  /** Returns the timeline whose backups contain the given revision. */
   timelineOf(revision: Revision): number {
     return stretchAt(this.lineage, revision).timeline.timeline;
   }

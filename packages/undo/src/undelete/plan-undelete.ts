@@ -48,7 +48,6 @@ export interface PlanInput {
   live: ReadonlyMap<string, LiveKey>;
   evidence: ClusterEvidence;
   options: UndeleteOptions;
-  /** Default: `compareWithLive`. */
   compare?: typeof compareWithLive;
 }
 

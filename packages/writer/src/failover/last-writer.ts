@@ -141,7 +141,7 @@ export class LastWriterCheck {
 /** Returns whether no other process can renew this writer record, because it is marked as ended or was written by this process. */
 function hasEnded(entry: WriterEntry): boolean {
   const { process } = entry.record;
-  // Judged at the time of its own write, a record is not live only if it is marked as ended.
+  // Judged at the time of its own write, a record cannot have expired. It is not live only if it has ended or its process is dead.
   return (
     !isLiveWriter(entry, entry.modifiedAtMs) || (process !== undefined && isDeepStrictEqual(process, ownProcess()))
   );

@@ -86,7 +86,7 @@ export class TakeoverCheck {
     if (chosen !== undefined) writers.noteHead(chosen.head);
     // 2. Find the other daemon that is active, or else the one that wrote last. A daemon that only `claims` the lease does not count.
     let entries = await writers.read({ signal });
-    // This host's own record may hide another daemon's, so all records are listed.
+    // `read` refreshes only the active record. If that is the record of this host, the other records must be listed.
     if (writers.active(entries)?.writer === own) entries = await writers.list(signal);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     const active = writers.active(others);
@@ -193,7 +193,7 @@ export class TakeoverCheck {
     const history = this.#divergence.judge(record, end);
     const fencing = await files.readFencing();
     const state = fenceStateOf(fencing);
-    // The active daemon is on the timeline that was compared, and seems to use another etcd than this host.
+    // The active daemon writes the compared timeline from a single-member etcd on its own host, which cannot be the local etcd.
     const hasOtherEtcd = isActive && record.timeline === end?.timeline && isPossibleOriginal(record);
     const rule = findFenceRule('file', state, {
       rows: end?.rows,

@@ -14,9 +14,7 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 
-/**
- * A daemon stops counting as active when its etcd has not answered for this long. A standby that can reach another member then takes over.
- */
+/** A daemon stops counting as active when its etcd has not answered for this long. A standby that reaches etcd then takes over. */
 const ETCD_SILENT_MS_MAX = 300_000;
 /** The tolerance for modification times, which a store may round to whole seconds. */
 const ROUNDING_MS = 1_000;
@@ -41,6 +39,7 @@ export class WriterPoll {
   readonly #cluster: string;
   readonly #clock: Clock;
   #entries: WriterEntry[] = [];
+  /** When the last read and the last listing began, by the monotonic clock. */
   #readMs = -Infinity;
   #listedMs = -Infinity;
   /** How far the store's clock is ahead of this process's monotonic clock. */
@@ -48,6 +47,7 @@ export class WriterPoll {
   #hasSeenRenewal = false;
   /** The last outage of the store. It is cleared as soon as an active daemon or fleet renews its writer record. */
   #outage: { endedMs?: number } | undefined;
+  /** The revision that etcd last reported to this standby, and when. */
   #head: { seen: StandbyRecord['seen']; atMs: number } | undefined;
 
   constructor(cluster: string, openStore: () => Promise<ObjectStore>, clock: Clock) {
@@ -61,14 +61,11 @@ export class WriterPoll {
     return monotonicMs(this.#clock) + this.#storeAheadMs;
   }
 
-  /**
-   * How far this host's clock is ahead of the store's. It is 0 until the store's time is known from a renewed record's modification time.
-   */
+  /** How far this host's clock is ahead of the store's. It is 0 until a renewed record's modification time has shown the store's time. */
   get clockAheadMs(): number {
     return this.#hasSeenRenewal ? this.#clock.now() - this.storeNowMs : 0;
   }
 
-  /** Notes that the store has failed a read or a write. */
   noteOutage(): void {
     this.#outage = {};
   }
@@ -84,11 +81,11 @@ export class WriterPoll {
   mayBeSilenced(record: WriterRecord, { mayHaveRestarted }: { mayHaveRestarted: boolean }): boolean {
     if (this.#outage === undefined) return false;
     const nowMs = monotonicMs(this.#clock);
+    // With a modification time of 0, `renewalDueMs` returns the time from one renewal until the next one is overdue.
     const renewalMs = record.state === 'ended' ? 0 : renewalDueMs({ record, modifiedAtMs: 0 });
     return nowMs - (this.#outage.endedMs ??= nowMs) < renewalMs + (mayHaveRestarted ? NOTICE_MS : 0);
   }
 
-  /** Notes the revision that etcd has just reported to this standby. */
   noteHead({ clusterId, revision }: { clusterId: bigint; revision: number }): void {
     const seen = {
       clusterId: clusterId.toString(16),
@@ -131,9 +128,11 @@ export class WriterPoll {
     const store = await this.openStore();
     const [reread] = await readWriters(store, this.#cluster, [followed], { signal });
     const isRenewed = reread !== undefined && !isDeepStrictEqual(reread.record, followed.record);
+    // A renewed record has a new modification time, which only `stat` returns.
     const entry = isRenewed ? { ...reread, ...(await store.stat(reread.key)) } : reread;
     if (entry !== undefined) this.#correctStoreClock(entry, this.#readMs);
     this.#entries = this.#entries.flatMap((cached) => (cached.key === followed.key ? (entry ?? []) : cached));
+    // If that writer is gone, inactive or overdue, another one may have taken over, so all records are listed.
     if (entry === undefined || !this.#isActive(entry) || this.storeNowMs >= renewalDueMs(entry)) {
       return await this.list(signal);
     }
@@ -156,6 +155,7 @@ export class WriterPoll {
     const changed = listed.filter(({ key }) => !unchanged.some((entry) => entry.key === key));
     const downloaded = await readWriters(store, this.#cluster, changed, { signal });
     downloaded.sort((left, right) => left.modifiedAtMs - right.modifiedAtMs);
+    // This is the first listing, so no renewal has shown the store's time yet.
     if (this.#listedMs === -Infinity) this.#allowForSkew(downloaded.at(-1));
     for (const entry of downloaded) this.#correctStoreClock(entry, this.#listedMs);
     this.#entries = [...unchanged, ...downloaded];
@@ -171,6 +171,7 @@ export class WriterPoll {
   #allowForSkew(newest: WriterEntry | undefined): void {
     if (newest?.record.state !== 'writes') return;
     const { record, modifiedAtMs } = newest;
+    // How much earlier the record would expire than a renewal that starts now would be due.
     const shortfallMs = renewalDueMs({ record, modifiedAtMs: this.storeNowMs }) - (modifiedAtMs + record.ttlMs);
     if (shortfallMs > 0 && shortfallMs < SKEW_MS_MAX) this.#storeAheadMs -= shortfallMs;
   }
@@ -183,9 +184,12 @@ export class WriterPoll {
     const previous = this.#entries.find((entry) => entry.key === key)?.record;
     if (previous !== undefined && !isDeepStrictEqual(previous, record)) {
       this.#hasSeenRenewal = true;
+      // The upper bound: the record was written after the previous read.
       this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - previousReadMs);
+      // A timely renewal shows that the store works for that writer.
       if (this.storeNowMs < renewalDueMs({ record, modifiedAtMs })) this.#outage = undefined;
     }
+    // The lower bound: no record was written in the future.
     this.#storeAheadMs = Math.max(this.#storeAheadMs, modifiedAtMs - monotonicMs(this.#clock));
   }
 

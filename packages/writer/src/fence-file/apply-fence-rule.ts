@@ -25,10 +25,10 @@ interface FenceTarget {
 
 /** Applies a rule of `fence-rules.ts` to the fence file. No other code writes or removes that file. */
 export async function applyFenceRule(rule: FenceRule, target: FenceTarget): Promise<void> {
-  const { first, to } = rule;
+  const { first: requiredStep, to } = rule;
   const { files, state, content, end } = target;
   // Run the step before changing the file. If the step fails, the same rule then matches again at the next review.
-  if (first !== undefined && !(await runStep(first, target))) return;
+  if (requiredStep !== undefined && !(await runStep(requiredStep, target))) return;
   if (to === 'free') return await files.release();
   // A rule that changes neither the state nor the reason leaves the file as it is.
   const reason = rule.reason ?? (to === state ? undefined : content.reason);
@@ -50,6 +50,7 @@ async function runStep(step: FenceStep, target: FenceTarget): Promise<boolean> {
       await files.forgetOwnWrites();
       break;
     case 'prepare-to-resume':
+      // If etcd has compacted the last backed-up revision, a divergence would go unnoticed, so the timeline is ended.
       if (end?.rows === 'unknown') await closeTimeline(store, cluster, end);
       await files.updateState({ isOutdated: true });
   }

@@ -20,10 +20,11 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
   const unwrapped = new WeakMap<ObjectStore, ObjectStore>();
   const wrap = (store: ObjectStore, location: string): ObjectStore => {
     const fences = new Map<string, WriterFence>();
+    // Finds the fence for the object that is about to be written. The first folder of its key names the cluster.
     const fenced = fencedStore(store, (key) => {
       const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
-      // Writes to a secondary store are not checked, because such a store has no record of which daemon is active.
+      // An existing fence is reused. Writes to a secondary store get none, because such a store has no record of which daemon is active.
       if (spec === undefined || storeLocationKey(spec.store) !== location) return fences.get(cluster);
       const fence = new WriterFence({
         ...options,

@@ -59,7 +59,7 @@ export function fenceStateOf(fencing: Fencing | undefined): FenceState {
  * The contents of the fence files that could not be written, by path. A fence file blocks a host from writing to the repository. The
  * contents are kept in memory, so that the host stays blocked even if its disk is full.
  */
-const UNSAVED = new Map<string, Fencing>();
+const UNSAVED_FENCES = new Map<string, Fencing>();
 
 /**
  * Reads and writes two files in the state directory. The fence file blocks this host from writing to the repository, and the state file
@@ -113,13 +113,14 @@ export class FenceFiles {
   }
 
   /**
+   * Returns the content of the fence file, or undefined if this host is not fenced.
    * @throws EtcdOpsError FENCE_UNREADABLE. It is then unknown whether the host is fenced, so the caller must neither write to the repository
    * nor discard the backlog.
    */
   async readFencing(): Promise<Fencing | undefined> {
     const [cluster, path] = [this.#cluster, this.fencePath];
     try {
-      return UNSAVED.get(path) ?? (await readJson(path, fencingSchema));
+      return UNSAVED_FENCES.get(path) ?? (await readJson(path, fencingSchema));
     } catch (cause) {
       const reason = (cause as NodeJS.ErrnoException).code;
       throw new EtcdOpsError('FENCE_UNREADABLE', {
@@ -129,27 +130,26 @@ export class FenceFiles {
     }
   }
 
-  /**
-   * Returns why this host may not write, if it is fenced.
-   * @throws EtcdOpsError FENCE_UNREADABLE.
-   */
+  /** Returns why this host may not write, if it is fenced. @throws EtcdOpsError FENCE_UNREADABLE. */
   async readRefusal(): Promise<EtcdOpsError | undefined> {
     const fencing = await this.readFencing();
     return fencing && this.refusal(fencing);
   }
 
+  /** Writes the fence file. If that fails, the fence is kept in memory. */
   async fence(fencing: Fencing): Promise<void> {
     await writeFileAtomic(this.fencePath, Buffer.from(JSON.stringify(fencing))).then(
-      () => UNSAVED.delete(this.fencePath),
-      () => UNSAVED.set(this.fencePath, fencing),
+      () => UNSAVED_FENCES.delete(this.fencePath),
+      () => UNSAVED_FENCES.set(this.fencePath, fencing),
     );
   }
 
   async release(): Promise<void> {
-    UNSAVED.delete(this.fencePath);
+    UNSAVED_FENCES.delete(this.fencePath);
     await rm(this.fencePath, { force: true });
   }
 
+  /** Builds the error with which a fenced host's writes are refused. */
   refusal({ reason, host, at, disputes }: Fencing): EtcdOpsError {
     const [cluster, path, ownHost] = [this.#cluster, this.fencePath, hostname()];
     const why = {

@@ -59,11 +59,14 @@ async function readNewestWriter({ store, cluster }: Review): Promise<WriterEntry
   return (await readWriters(store, cluster, listed.slice(-1)))[0];
 }
 
+/** Collects the evidence for a host that is fenced and has no dispute. */
 async function observeFence(context: FenceContext): Promise<FenceEvidence> {
   const { store, cluster, files, end, nowMs, fencing } = context;
   const other = await context.readOther();
+  // `isChosen` means that the user has chosen the history of the host that this timeline had displaced.
   const isRejected = async (timeline: number): Promise<boolean> =>
     (await readDisplacedHost(store, cluster, timeline))?.isChosen === true;
+  // If the local etcd differs from the backups, the only question is whether a dispute opens. Otherwise the fence may expire.
   if (end?.rows === 'other') {
     const state = await files.readState();
     const isDisplaced = other !== undefined && wasDisplaced(state, other.record);
@@ -83,6 +86,7 @@ async function observeFence(context: FenceContext): Promise<FenceEvidence> {
   };
 }
 
+/** Collects the evidence for a host in a dispute. */
 async function observeDispute({
   store,
   cluster,

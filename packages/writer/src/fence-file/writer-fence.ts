@@ -66,7 +66,7 @@ export interface WriterFenceOptions {
 }
 
 /** How long a successful check of the writer record stays valid, so that the writes of one task need only one check. */
-const ADMISSION_MS = 2_000;
+const CHECK_VALID_MS = 2_000;
 const WATCH_PERIOD_MS = 5_000;
 /** The maximum time that a daemon waits for a crashed predecessor on the same host, even if the renewal interval is longer. */
 const SAME_HOST_WAIT_MS_MAX = 65_000;
@@ -84,7 +84,7 @@ export class WriterFence {
   /** The `renewalId` of the stored record that passed the last check. */
   #acceptedRenewalId: string | undefined;
   #renewalCount = 0;
-  #admittedMs = -Infinity;
+  #lastCheckMs = -Infinity;
   #checking: Promise<void> | undefined;
   #outdatedError: EtcdOpsError | undefined;
 
@@ -93,13 +93,11 @@ export class WriterFence {
     this.key = writerKey(options);
   }
 
-  /**
-   * Resolves when this process may write.
-   * @throws EtcdOpsError REPOSITORY_IN_USE, FENCE_UNREADABLE; STORE_..., CANCELLED.
-   */
+  /** Resolves when this process may write. @throws EtcdOpsError REPOSITORY_IN_USE, FENCE_UNREADABLE; STORE_..., CANCELLED. */
   async admit(): Promise<void> {
     // Use the wall clock, which keeps running while the machine is suspended, so that the check is repeated after a suspension.
-    if (Math.abs(this.#options.clock.now() - this.#admittedMs) < ADMISSION_MS) return;
+    if (Math.abs(this.#options.clock.now() - this.#lastCheckMs) < CHECK_VALID_MS) return;
+    // Concurrent writes share one check.
     await (this.#checking ??= this.#check().finally(() => (this.#checking = undefined)));
   }
 
@@ -116,9 +114,11 @@ export class WriterFence {
     const renewal = { count: ++this.#renewalCount, nonce: randomBytes(8).toString('hex') };
     this.#ownRenewalIds = [...this.#ownRenewalIds.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
     const { state, host, timeline, headRevision: revision } = record;
+    // `wrote` is updated while the daemon is active, and when a daemon that was active on this host stops.
     const countsAsWrite = state === 'writes' || (state === 'ended' && saved?.wrote?.host === host);
     const wrote = countsAsWrite && revision !== undefined ? { host, timeline, revision } : saved?.wrote;
     await files.saveState({ writer, count: renewal.count, wrote });
+    // A host whose history the user has rejected marks its record as ended, so that the chosen host can take over.
     const isRejected = state === 'writes' && (await this.#fenceIfRejected(timeline).catch(() => false));
     return encodeWriter({ ...record, ...(process && { process }), renewal, state: isRejected ? 'ended' : state });
   }
@@ -155,10 +155,11 @@ export class WriterFence {
     const refusal = this.#outdatedError ?? this.#options.uploadPause?.() ?? (await this.#options.files.readRefusal());
     if (refusal !== undefined) throw refusal;
     if ((await this.#options.isBacklogReplaced?.(this.#options.cluster)) === true) this.#stopAsOutdated();
-    const record = await this.#readForeign();
+    const record = await this.#readForeignRecord();
+    // A record of another process is examined only once.
     if (record !== undefined && renewalId(record) !== this.#acceptedRenewalId) await this.#takeOverFrom(record);
     this.#acceptedRenewalId = record && renewalId(record);
-    this.#admittedMs = this.#options.clock.now();
+    this.#lastCheckMs = this.#options.clock.now();
   }
 
   /** Takes over from the earlier process that wrote the writer record in the store, unless that process is still running. */
@@ -168,6 +169,7 @@ export class WriterFence {
     const count = record.renewal?.count ?? 0;
     const isOutdated = saved !== undefined && count > saved.count;
     const hasNotWrittenYet = this.#ownRenewalIds.length === 0;
+    // This same process wrote the record, before its services were restarted.
     const hasRestartedServices =
       hasNotWrittenYet && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process);
     // A host that may be a clone normally waits, so that its original has time to boot. `snapshot --once` skips that wait, because the
@@ -179,6 +181,7 @@ export class WriterFence {
     const refusal = await this.#applyRules({ isIdInUse }, record.host);
     if (refusal !== undefined) throw refusal;
     this.#renewalCount = Math.max(this.#renewalCount, count, saved?.count ?? 0);
+    // A one-off backup goes on even with an outdated state directory.
     if (!isOutdated || onOutdated === undefined) return;
     await files.saveState({ writer, count, outlived: renewalId(record), isOutdated, wrote: saved.wrote });
     this.#stopAsOutdated();
@@ -196,6 +199,7 @@ export class WriterFence {
     const info = await store.stat(this.key);
     if (info === undefined) return false;
     const nowMs = clock.now();
+    // Waits until the record's next renewal is overdue, or for the boot of a possible original. A time in the future is capped at now.
     const entry = { ...info, modifiedAtMs: Math.min(info.modifiedAtMs, nowMs), writer, record };
     const renewalMs = isLiveWriter(entry, nowMs) ? renewalDueMs(entry) - nowMs : 0;
     const limitMs = record.host === hostname() ? SAME_HOST_WAIT_MS_MAX : Infinity;
@@ -204,7 +208,7 @@ export class WriterFence {
     onWaiting(record.host);
     const seenEndRevisions = new Set<number>();
     const isAlive = async (): Promise<boolean> => {
-      if (renewalId((await this.#readForeign()) ?? record) !== renewalId(record)) return true;
+      if (renewalId((await this.#readForeignRecord()) ?? record) !== renewalId(record)) return true;
       // The other process is also running if it uploads new deltas whose history differs from the local etcd. Such deltas may appear sooner
       // than its next renewal.
       const end = mayBeClone && renewalMs > 0 ? await compare().catch(() => undefined) : undefined;
@@ -220,8 +224,9 @@ export class WriterFence {
   }
 
   /** Returns the writer record that is stored under this daemon's id, unless this process wrote it. */
-  async #readForeign(): Promise<WriterRecord | undefined> {
+  async #readForeignRecord(): Promise<WriterRecord | undefined> {
     const { store, cluster, writer } = this.#options;
+    // Only the key matters here, so the size and time are placeholders.
     const [entry] = await readWriters(store, cluster, [{ key: this.key, writer, bytes: 0, modifiedAtMs: 0 }]);
     return entry === undefined || this.#ownRenewalIds.includes(renewalId(entry.record)) ? undefined : entry.record;
   }

@@ -58,16 +58,14 @@ export class FenceReviewer {
     this.#divergence.note(undefined);
   }
 
-  /**
-   * Collects the evidence once, and applies at most one rule of `fence-rules.ts`.
-   * @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED.
-   */
+  /** Collects the evidence once, and applies at most one rule of `fence-rules.ts`. @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED. */
   async review({ store, writer, etcd, signal }: FenceReview): Promise<void> {
     const cluster = this.#options.spec.name;
     const request = { cluster, writer, signal };
     this.#divergence.note(etcd?.head);
     const entries = await readWriters(store, cluster, await listWriters(store, cluster, request), request);
     const other = lastWriter(entries.filter((entry) => entry.writer !== writer));
+    // Without another writer, there is no conflict.
     if (other === undefined) return;
     const fence = await readFence(store, request);
     const state = fence === undefined ? 'free' : 'fenced';
@@ -79,8 +77,9 @@ export class FenceReviewer {
       findFenceRule('record', state, recordEvidence) ??
       findFenceRule('record', state, {
         ...recordEvidence,
-        ...(etcd && (await this.#compare(other, etcd, state, recordEvidence))),
+        ...(etcd && (await this.#evidenceFromEtcd(other, etcd, state, recordEvidence))),
       });
+    // An existing fence is saved again, so that it records the current cluster id.
     if (rule?.to === 'fenced' && clusterId !== undefined) {
       await saveFence(store, request, {
         ...(fence ?? this.#createFence(entries, other, { writer, clusterId })),
@@ -107,13 +106,15 @@ export class FenceReviewer {
     };
   }
 
-  async #compare(
+  async #evidenceFromEtcd(
     { record, modifiedAtMs }: WriterEntry,
     etcd: LocalEtcd,
     state: 'free' | 'fenced',
     { isOtherActive }: FenceEvidence,
   ): Promise<FenceEvidence> {
+    // This installation uses fence files, so it needs no evidence for creating a record.
     if (state === 'free' && this.#options.fence !== 'record') return {};
+    // An inactive writer sends no reports that `DivergenceCheck` could use, so a single comparison decides.
     if (state === 'fenced' && isOtherActive !== true) return { rows: (await etcd.compare())?.rows };
     // A daemon or fleet that takes no deltas contacts etcd only for full snapshots, so the time of etcd's last response (`seenAt`) seldom
     // changes. Use the time at which it last renewed its lease instead.

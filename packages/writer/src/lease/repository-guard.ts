@@ -34,12 +34,12 @@ export interface GuardedFull {
 /** How a new full snapshot compares with the existing backups. */
 export interface FullAgainstHistory {
   timeline: number;
-  /** The revision of the new full snapshot. */
   revision: number;
   /** The last revision that was backed up before this snapshot. */
   anchor: { revision: number } | undefined;
   /** True if the snapshot has the same changes at the `anchor` revision as the backups. */
   compared: boolean;
+  /** True if a watcher captures the cluster's changes, which means that it has deltas. */
   isWatched: boolean;
 }
 
@@ -54,7 +54,7 @@ const GUEST_WAIT_MS = { extra: 10_000, max: 60_000, poll: 1_000 };
  * For each cluster without deltas, its revision when a competing daemon or fleet was first seen. Only changes after that revision can show
  * that the competitor backs up the same cluster, because a clone has the earlier changes too.
  */
-const FIRST_HEADS = new WeakMap<Bus, Map<string, number>>();
+const FIRST_REVISIONS = new WeakMap<Bus, Map<string, number>>();
 
 /**
  * Checks the lease before a full snapshot is uploaded. While another writer is active, the snapshot is allowed only if it adds no new
@@ -67,11 +67,13 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   const { revision, anchor, compared, isWatched, timeline } = full;
   const cluster = { clusterId: clusterId.toString(16), timeline };
   const ownEtcd = { ...cluster, endpoints: spec.endpoints };
+  // A writer that reaches etcd at the same address backs up the same cluster, and so is no rival.
   const rivals = (await findRivals(options)).filter((entry) => !isAtSameAddress(entry, ownEtcd));
   const addsNoRevision = compared && anchor !== undefined && revision <= anchor.revision;
   const isSameCluster = async (): Promise<boolean> =>
     options.isGuest === true ? await isCapturedByWriter(full, options) : provesOneCluster(full, options);
   if (rivals.length > 0 && !addsNoRevision && !(await isSameCluster())) throw inUseError(rivals, options);
+  // The lease is not taken if a watcher does that, or if the snapshot was allowed only because it adds nothing.
   if (isWatched || (rivals.length > 0 && addsNoRevision)) return;
   const writer = await fleetId(bus);
   const memberList = await options.etcd?.memberList({ signal }).catch(() => undefined);
@@ -113,11 +115,11 @@ function provesOneCluster(
   options: GuardedFull,
 ): boolean {
   if (isWatched) return false;
-  const heads = FIRST_HEADS.get(options.bus) ?? new Map<string, number>();
-  FIRST_HEADS.set(options.bus, heads);
-  const firstHead = heads.get(options.spec.name);
-  if (firstHead === undefined) heads.set(options.spec.name, revision);
-  return firstHead !== undefined && compared && anchor !== undefined && anchor.revision > firstHead;
+  const firstRevisions = FIRST_REVISIONS.get(options.bus) ?? new Map<string, number>();
+  FIRST_REVISIONS.set(options.bus, firstRevisions);
+  const firstRevision = firstRevisions.get(options.spec.name);
+  if (firstRevision === undefined) firstRevisions.set(options.spec.name, revision);
+  return firstRevision !== undefined && compared && anchor !== undefined && anchor.revision > firstRevision;
 }
 
 /**
@@ -133,6 +135,7 @@ async function isCapturedByWriter(
   const timeoutMs = Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
   const read = async () => await repositoryHead(await withFreshEnd(store, spec.name), spec.name);
   const polling = { everyMs: GUEST_WAIT_MS.poll, pausesFirst: true, timeoutMs, signal, clock };
+  // Polls until the backups reach the snapshot's revision, or a new timeline begins.
   const head = await readUntil(read, (end) => end?.timeline !== timeline || end.revision >= revision, polling);
   return head?.timeline === timeline && head.revision >= revision;
 }
@@ -141,6 +144,7 @@ function inUseError(
   rivals: Awaited<ReturnType<typeof findRivals>>,
   { spec, store, clusterId, clock }: GuardedFull,
 ): Error {
+  // The error names only the host, the cluster id and the endpoints, so the timeline and the writer id are placeholders.
   const cluster = { clusterId: clusterId.toString(16), timeline: 1 };
   return repositoryInUse(
     store,

@@ -18,19 +18,20 @@ export function repositoryInUse(
   rivals: readonly WriterEntry[],
 ): EtcdOpsError {
   const newestFirst = rivals.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs);
+  // The error names the rival against which this installation is fenced, or else the most recently active one.
   const { record, fence } = newestFirst.find((rival) => rival.fence !== undefined) ?? newestFirst[0]!;
   const { cluster } = own;
   const minutes = Math.ceil(record.ttlMs / 60_000);
   // Equal cluster ids do not prove that the clusters are the same, because separate clusters that use etcd's default names get the same id.
   const isMaybeSame = record.clusterId === own.clusterId;
-  const joining = isMaybeSame
+  const remedyStart = isMaybeSame
     ? 'If both daemons back up the same cluster, this daemon also starts backing it up after the other daemon has uploaded its next changes. Otherwise, give'
     : 'Give';
   return new EtcdOpsError('REPOSITORY_IN_USE', {
     message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This daemon is configured for ${describeWriter(own)}${fence ? ', and is fenced (blocked from writing backups)' : ''}`,
     remedy: fence
       ? remedyOfFence(cluster, fence)
-      : `${joining} the cluster that does not belong in this repository a different name: --cluster-name ${cluster}-2. If the other daemon has already stopped, this daemon takes over automatically, at most ${minutes} min after the other daemon was last active.`,
+      : `${remedyStart} the cluster that does not belong in this repository a different name: --cluster-name ${cluster}-2. If the other daemon has already stopped, this daemon takes over automatically, at most ${minutes} min after the other daemon was last active.`,
     facts: {
       cluster,
       host: record.host,

@@ -18,7 +18,6 @@ export interface RepositoryLeaseKeeperOptions {
   context: Pick<ServiceContext, 'bus' | 'clock' | 'openStore'>;
   logger: Logger;
   content: RecordContent;
-  /** Returns the interval between two renewals of the lease. */
   renewMs: () => number;
   /** Returns whether this process is the only watcher of its fleet, so that capture stops when the process exits. */
   isAlone: () => boolean;
@@ -102,8 +101,10 @@ export class RepositoryLeaseKeeper {
   #lost = new AbortController();
   #lastWrite: Promise<void> = Promise.resolve();
   #lastLoggedProblem = '';
+  /** Counts failed renewals, including those that the lease reports through `onProblem` instead of throwing. */
   #failedRenewals = 0;
   #hasSteppedDown = false;
+  /** Set once the user has removed the cluster. These fields are then added to the writer record. */
   #removal: Pick<WriterFacts, 'isRemoved' | 'isSuspended'> | undefined;
 
   constructor(options: RepositoryLeaseKeeperOptions) {
@@ -156,7 +157,7 @@ export class RepositoryLeaseKeeper {
    */
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
-    const lease = await this.#open().catch(() => undefined);
+    const lease = await this.#openLease().catch(() => undefined);
     await this.#serialize(async () => await lease?.end({ signal: responseTimeout(END_TIMEOUT_MS) })).catch(
       () => undefined,
     );
@@ -164,11 +165,12 @@ export class RepositoryLeaseKeeper {
 
   /** Checks for other active daemons or fleets when the watcher connects to etcd. `listed` has their writer records in the repository. */
   async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
-    const lease = await this.#open();
+    const lease = await this.#openLease();
     this.#options.content.noteConnected(seen);
     if (lease.isHeld) return;
     const ownEntry = listed.find(({ writer }) => writer === this.#writer);
     const others = listed.some((entry) => entry !== ownEntry) ? await lease.others(signal) : [];
+    // The watcher has reconnected since the divergence, so changes from here on count as proof again.
     if (this.#headAtConflict === Infinity) this.#headAtConflict = seen.headRevision;
     if (others.length > 0) {
       this.#headAtConflict ??= seen.headRevision;
@@ -210,6 +212,7 @@ export class RepositoryLeaseKeeper {
     for (let attempt = 1, pauseMs = firstMs * Math.random(); !signal.aborted; attempt++) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
       if (signal.aborted) return;
+      // Until the record's content is known, no renewal is possible, so it is tried again sooner.
       pauseMs = content.isKnown ? renewMs() : backoffMs(attempt, { firstMs, maxMs: renewMs() });
       if (!isOurs()) continue;
       const failedBefore = this.#failedRenewals;
@@ -240,6 +243,7 @@ export class RepositoryLeaseKeeper {
     // Also release the lease if NATS has restarted without its data. The fleet then gets a new id, and would otherwise have to wait until
     // the lease under its old id expires.
     const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
+    // The cluster has moved to another watcher or was removed, so the lease stays.
     if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
     const signal = responseTimeout(END_TIMEOUT_MS);
@@ -251,6 +255,8 @@ export class RepositoryLeaseKeeper {
     this.#options.content.noteCompared(seen, { timeline, isNew: false });
     if (this.isHeld) return;
     const headAtConflict = this.#headAtConflict;
+    // If the local etcd has changes that the competitor captured after the conflict began, both back up the same cluster. Otherwise the
+    // lease is needed now, unless there is a conflict and etcd has no new changes to capture.
     if (headAtConflict !== undefined && next.isCompared === true && revision > headAtConflict) {
       await this.#acquire('same-cluster', signal);
     } else if (headAtConflict === undefined || seen.headRevision > revision) {
@@ -263,6 +269,7 @@ export class RepositoryLeaseKeeper {
     if (cause === 'fork' && this.#headAtConflict !== undefined) this.#headAtConflict = Infinity;
     const wasHeld = this.isHeld;
     await this.#acquire(cause === 'gap' ? 'unproven' : 'other-history', signal);
+    // Acquiring a lease that is already held writes nothing, so the new timeline is recorded with a renewal.
     if (wasHeld && isNewTimeline) await this.#lease?.renew(signal);
   }
 
@@ -280,7 +287,7 @@ export class RepositoryLeaseKeeper {
   }
 
   async #acquire(kinship: Kinship, signal: AbortSignal): Promise<void> {
-    const lease = await this.#open();
+    const lease = await this.#openLease();
     await this.#serialize(() => lease.take(kinship, signal));
     this.#headAtConflict = undefined;
   }
@@ -290,7 +297,7 @@ export class RepositoryLeaseKeeper {
     // when the watcher is about to capture changes.
     if (this.#headAtConflict !== undefined || this.#hasSteppedDown) return;
     const { content } = this.#options;
-    const lease = await this.#open();
+    const lease = await this.#openLease();
     await content.load(() => lease.own(signal));
     if (content.isKnown) await this.#serialize(() => lease.renew(signal));
   }
@@ -309,7 +316,7 @@ export class RepositoryLeaseKeeper {
   }
 
   /** Returns the lease for the fleet's current id. That id changes when NATS loses its data. */
-  async #open(): Promise<RepositoryLease> {
+  async #openLease(): Promise<RepositoryLease> {
     const { spec, context, logger, renewMs, isAlone, content } = this.#options;
     const writer = await fleetId(context.bus);
     if (this.#lease !== undefined && writer === this.#writer) return this.#lease;

@@ -43,14 +43,10 @@ export interface RepositoryLeaseOptions {
   store: ObjectStore;
   /** Returns the current values of the descriptive fields. It is called each time the writer record is written. */
   facts: () => WriterFacts;
-  /** Returns how long the writer record stays valid after each renewal. */
   ttlMs: () => number;
   clock: Clock;
-  /**
-   * Called when the store rejects this installation's writer record. Without the record, other daemons and fleets cannot detect this one.
-   */
+  /** Called when the store rejects this installation's writer record. Without it, other daemons and fleets cannot detect this one. */
   onProblem?: (reason: string) => void;
-  /** A clock that never goes back, in milliseconds. */
   monotonicMs?: () => number;
 }
 
@@ -80,12 +76,14 @@ export class RepositoryLease {
   readonly #options: RepositoryLeaseOptions;
   readonly #monotonicMs: () => number;
   readonly #skewMeter = new SkewMeter(() => ({ wallMs: this.#options.clock.now(), monotonicMs: this.#monotonicMs() }));
+  /** When this writer first built its record. The writer with the earlier time has precedence. */
   #since = '';
   #heldUntilMs = -Infinity;
   /** How far the wall clock was ahead of the monotonic one when the record was last written or adopted. */
   #wallAheadMs = 0;
   /** False after `adopt` has continued an existing lease, until this writer has written its record again. */
   #isConfirmed = true;
+  /** When this writer last wrote its record, by the monotonic clock. */
   #writtenAtMs: number | undefined;
   /** This installation's writer record as it was in the store before this object overwrote it, or null if there was no record. */
   #previousRecord: WriterRecord | null | undefined;
@@ -141,6 +139,7 @@ export class RepositoryLease {
    */
   async take(kinship: Kinship, signal?: AbortSignal): Promise<void> {
     if (this.isHeld && kinship !== 'other-history') return;
+    // With `returning`, writers that have just stopped count too, because they may only be restarting.
     const returning = !this.isHeld && (kinship === 'other-history' || this.#wasRefused);
     const others = await this.others(signal, { returning });
     const rivals = this.#filterRivals(others, kinship);
@@ -148,20 +147,21 @@ export class RepositoryLease {
       // Two writers of one cluster may notice at the same time that the cluster was restored. The writer that has been active for longer
       // starts the new timeline, and the other writer joins it.
       const senior = rivals.filter(({ record }) => isSenior(record, this.#buildRecord('writes')));
-      if (senior.length > 0) throw this.#inUse(senior);
+      if (senior.length > 0) throw this.#refuse(senior);
       return;
     }
     const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
+    // An entry has a `fence` if this installation is fenced because of that writer.
     if (others.some(({ fence }) => fence !== undefined)) {
       // If both writers back up the same cluster, lift the fence record. Otherwise that record would fence this writer again after the next
       // outage.
       const rule = findFenceRule('record', 'fenced', { isKnownSameCluster: !isBlocked });
-      if (rule?.to !== 'free') throw this.#inUse(rivals);
+      if (rule?.to !== 'free') throw this.#refuse(rivals);
       await liftFence(this.#options.store, { ...this.#options.facts(), signal });
     }
     // Refuse the lease at this point only if the store's time is known, because the other leases expire by that time. The time is learned
     // by writing a record. If none has been written yet, write one in the state `claims`, and let `#confirmClaim` decide.
-    if (isBlocked && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
+    if (isBlocked && this.#storeAheadMs !== undefined) throw this.#refuse(rivals);
     await this.#write('claims', signal);
     try {
       await this.#confirmClaim(kinship, { returning, signal });
@@ -181,7 +181,7 @@ export class RepositoryLease {
       const rivals = this.#filterRivals(await this.others(signal), 'unproven');
       if (rivals.length > 0) {
         this.#heldUntilMs = -Infinity;
-        throw this.#inUse(rivals);
+        throw this.#refuse(rivals);
       }
     }
     await this.#writeAndCompareClocks(signal);
@@ -194,10 +194,7 @@ export class RepositoryLease {
     await this.#write('ended', signal, graceMs === 0 ? {} : { graceMs });
   }
 
-  /**
-   * Returns this writer's record in the store, or undefined if there is no readable one.
-   * @throws EtcdOpsError STORE_..., CANCELLED.
-   */
+  /** Returns this writer's record in the store, or undefined if there is no readable one. @throws EtcdOpsError STORE_..., CANCELLED. */
   async own(signal?: AbortSignal): Promise<WriterRecord | undefined> {
     const { store, facts } = this.#options;
     const { cluster, writer } = facts();
@@ -216,6 +213,7 @@ export class RepositoryLease {
     const { cluster, writer } = facts();
     const listed = await listWriters(store, cluster, { signal });
     const ownEntry = listed.find((entry) => entry.writer === writer);
+    // The modification time of this writer's last write shows the store's clock.
     if (ownEntry !== undefined && this.#writtenAtMs !== undefined) {
       this.#storeAheadMs = ownEntry.modifiedAtMs - this.#writtenAtMs;
     }
@@ -223,6 +221,7 @@ export class RepositoryLease {
     const nowMs = this.#storeAheadMs === undefined ? clock.now() : this.#monotonicMs() + this.#storeAheadMs;
     const all = await readWriters(store, cluster, others, { signal });
     const live = all.filter((entry) => isLiveWriter(entry, nowMs) || (returning && mayReturn(entry, nowMs)));
+    // `withFencingWriter` adds the writer because of which this installation is fenced, if there is one.
     return await withFencingWriter(store, { cluster, writer, signal }, { all, live });
   }
 
@@ -235,20 +234,21 @@ export class RepositoryLease {
     kinship: Kinship,
     { returning, signal }: { returning: boolean; signal: AbortSignal | undefined },
   ): Promise<void> {
-    for (let poll = 1; ; poll++) {
+    for (let attempt = 1; ; attempt++) {
       const others = await this.others(signal, { returning });
       const rivals = this.#filterRivals(others, kinship);
-      if (kinship !== 'same-cluster' && rivals.length > 0) throw this.#inUse(rivals);
+      if (kinship !== 'same-cluster' && rivals.length > 0) throw this.#refuse(rivals);
       const claims = others.filter(({ record }) => record.state === 'claims');
       const { writer } = this.#options.facts();
       const winners = claims.filter((entry) => entry.writer < writer);
-      if (winners.length > 0) throw this.#inUse(winners);
-      if (claims.length === 0 || poll > 1) return;
+      if (winners.length > 0) throw this.#refuse(winners);
+      // Any remaining claims have higher ids. They get one pause to withdraw, or to become active if they did not see this claim.
+      if (claims.length === 0 || attempt > 1) return;
       await this.#options.clock.sleep(SETTLE_MS, signal);
     }
   }
 
-  /** Returns the active writers that may back up a different cluster. */
+  /** Returns the active writers that may back up a different cluster. One at the same etcd address counts only if the history differs. */
   #filterRivals(entries: readonly WriterEntry[], kinship: Kinship): WriterEntry[] {
     const ownFacts = this.#options.facts();
     return entries.filter(
@@ -318,6 +318,7 @@ export class RepositoryLease {
     try {
       await store.put(writerKey(record), encodeWriter(record), signal === undefined ? {} : { signal });
       this.#writtenAtMs = atMs;
+      // The next call of `others` measures the store's clock again.
       this.#storeAheadMs = undefined;
     } catch (error) {
       if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
@@ -328,6 +329,7 @@ export class RepositoryLease {
         this.#wasRefused = true;
         throw error;
       }
+      // Any other failure is only reported, and leaves the lease unrenewed.
       onProblem?.(describeError(error));
       return undefined;
     }
@@ -350,14 +352,15 @@ export class RepositoryLease {
     const key = writerKey(facts());
     const { graceMs: _, ...before } = this.#previousRecord ?? this.#buildRecord('claims');
     this.#writtenAtMs = this.#monotonicMs();
-    const undone =
+    const withdrawal =
       before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
     // Ignore errors. If the request for the lease cannot be deleted, because of a missing permission or an object lock, it expires by
     // itself.
-    await undone.catch(() => undefined);
+    await withdrawal.catch(() => undefined);
   }
 
-  #inUse(rivals: readonly WriterEntry[]): EtcdOpsError {
+  /** Remembers that the lease was refused, and returns the error to throw. */
+  #refuse(rivals: readonly WriterEntry[]): EtcdOpsError {
     this.#wasRefused = true;
     return repositoryInUse(this.#options.store, this.#options.facts(), rivals);
   }
@@ -369,11 +372,13 @@ export class RepositoryLease {
  */
 function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['former'] {
   const { timeline, headRevision = 0, seenAt, due } = before;
+  // `due` is a revision that etcd was seen to have, and that may be newer than `headRevision`.
   const seen = due !== undefined && due.revision > headRevision ? due : { revision: headRevision, at: seenAt };
-  const hasLost = timeline < now.timeline && seen.revision > (now.headRevision ?? 0);
-  return hasLost && before.state !== 'claims' ? { timeline, ...seen } : before.former;
+  const hasLostRevisions = timeline < now.timeline && seen.revision > (now.headRevision ?? 0);
+  return hasLostRevisions && before.state !== 'claims' ? { timeline, ...seen } : before.former;
 }
 
+/** Returns whether the first writer has been active for longer. The lower id breaks a tie. */
 function isSenior(record: WriterRecord, other: WriterRecord): boolean {
   return record.since === other.since ? record.writer < other.writer : record.since < other.since;
 }

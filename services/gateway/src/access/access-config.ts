@@ -7,6 +7,7 @@ import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/
 import { z } from 'zod';
 import { grantSchema } from './grants.ts';
 
+/** Parses a duration into milliseconds. An invalid text becomes 0, which the refinement rejects. */
 const durationSchema = (byDefault: string) =>
   z
     .string()
@@ -60,6 +61,7 @@ export const accessConfigSchema = z
      * generates a new key at each start, so a restart ends all sessions.
      */
     sessionKeyFile: z.string().min(1).exactOptional(),
+    /** A session ends after this time without a request, and at the latest after `lifetime`. */
     idle: durationSchema('1h'),
     lifetime: durationSchema('12h').refine(
       (ms) => ms <= SESSION_AGE_MS_MAX,
@@ -99,7 +101,7 @@ export async function readAccessConfig(path: string): Promise<AccessConfig> {
       const [at, { en, zh }] = [issue.path.join('.'), issueText(issue)];
       return { en: `${at} ${en}`.trim(), zh: `${at} ${zh}`.trim() };
     });
-    throw invalid(path, joinTexts(reasons));
+    throw invalidSettingsError(path, joinTexts(reasons));
   }
   const resolvePath = (file: string): string => resolve(dirname(path), file);
   const { tls, usersFile, sessionKeyFile, oidc, ...rest } = data;
@@ -116,7 +118,7 @@ async function readSettings(path: string): Promise<unknown> {
   const text = await readSettingsText(path, { code: 'CONFIG_INVALID', bytesMax: FILE_BYTES_MAX, remedy: REMEDY });
   const { document, faults } = readYaml(text, { uniqueKeys: true });
   if (faults.length > 0) {
-    throw invalid(
+    throw invalidSettingsError(
       path,
       joinTexts(
         faults.map(({ line, problem }) => ({ en: `line ${line}: ${problem.en}`, zh: `第 ${line} 行：${problem.zh}` })),
@@ -124,12 +126,13 @@ async function readSettings(path: string): Promise<unknown> {
     );
   }
   try {
+    // A file with only comments parses as null.
     const settings = plainValue(document) ?? undefined;
     // `/dev/null` means that the user wants no settings file.
     if (settings !== undefined || path === '/dev/null') return settings ?? {};
-    throw invalid(path, { en: 'the file is empty, apart from comments', zh: '除注释外，该文件是空的' });
+    throw invalidSettingsError(path, { en: 'the file is empty, apart from comments', zh: '除注释外，该文件是空的' });
   } catch (error) {
-    throw error instanceof NoPlainValue ? invalid(path, error.said) : error;
+    throw error instanceof NoPlainValue ? invalidSettingsError(path, error.said) : error;
   }
 }
 
@@ -137,7 +140,7 @@ function withResolvedSecret(oidc: OidcConfig, resolvePath: (file: string) => str
   return oidc.clientSecretFile === undefined ? oidc : { ...oidc, clientSecretFile: resolvePath(oidc.clientSecretFile) };
 }
 
-function invalid(path: string, reason: LocalizedText): EtcdOpsError {
+function invalidSettingsError(path: string, reason: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `The access settings in ${path} are not valid: ${reason.en}`,
@@ -147,10 +150,7 @@ function invalid(path: string, reason: LocalizedText): EtcdOpsError {
   });
 }
 
-/**
- * Reads a secret of one line.
- * @throws EtcdOpsError CONFIG_INVALID if it is missing or shorter than `lengthMin`.
- */
+/** Reads a secret of one line. @throws EtcdOpsError CONFIG_INVALID if it is missing or shorter than `lengthMin`. */
 export async function readSecretFile(path: string, lengthMin = 1): Promise<string> {
   const secret = await readFile(path, 'utf8').catch((cause: unknown) => {
     throw new EtcdOpsError('CONFIG_INVALID', {

@@ -68,11 +68,15 @@ export class FileUsers implements Users {
 
   async #write(users: Map<string, User>): Promise<void> {
     const content = { version: 1, users: Object.fromEntries(users) } satisfies z.infer<typeof fileSchema>;
-    await writeFileAtomic(this.#path, Buffer.from(`${JSON.stringify(content, undefined, 2)}\n`), await this.#readers());
+    await writeFileAtomic(
+      this.#path,
+      Buffer.from(`${JSON.stringify(content, undefined, 2)}\n`),
+      await this.#ownership(),
+    );
   }
 
-  /** Returns who may read the file today. A change with sudo must not lock out a console that runs as another user. */
-  async #readers(): Promise<{ ownerUid?: number; readerGid?: number }> {
+  /** When running as root, returns who may read the file. A change with sudo must not lock out a console that runs as another user. */
+  async #ownership(): Promise<{ ownerUid?: number; readerGid?: number }> {
     const existingFile = process.getuid?.() === 0 ? await stat(this.#path).catch(() => undefined) : undefined;
     if (existingFile === undefined) return {};
     return {

@@ -128,18 +128,22 @@ export class OidcProvider {
     const redeem = async (method: ClientAuthMethod) =>
       await authorizationCodeGrant(await this.#configuration(method), new URL(`${this.#redirectUri}?${query}`), checks);
     const method = this.#authMethod;
+    // After `invalid_client`, the exchange is tried once more with basic authentication, which is then remembered.
     try {
       return await redeem(method);
     } catch (error) {
       const code = providerErrorOf(error);
+      // The next sign-in no longer requests the scope `groups`.
       if (code === 'invalid_scope') this.#refusesGroups = true;
       if (method === 'basic' || code !== 'invalid_client' || this.#config.clientSecretFile === undefined) throw error;
+      // If the second method fails too, the first error is reported.
       const tokens = await redeem('basic').catch(() => Promise.reject(error as Error));
       this.#authMethod = 'basic';
       return tokens;
     }
   }
 
+  /** Returns the provider's discovered configuration. It is cached for each method, unless the discovery fails. */
   async #configuration(method = this.#authMethod): Promise<Configuration> {
     const discovered = this.#discovered.get(method) ?? this.#discover(method);
     this.#discovered.set(method, discovered);
@@ -159,18 +163,12 @@ export class OidcProvider {
         method === 'offered' && server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
       return (isPost ? ClientSecretPost : ClientSecretBasic)(secret)(server, ...request);
     };
-    return await discovery(
-      new URL(issuer),
-      clientId,
-      {},
-      secret === undefined ? None() : authenticate,
+    return await discovery(new URL(issuer), clientId, {}, secret === undefined ? None() : authenticate, {
+      timeout: stretched(TIMEOUT_S),
+      [customFetch]: proxiedFetch as CustomFetch,
       // Plain HTTP is allowed only for a provider on this machine.
-      {
-        timeout: stretched(TIMEOUT_S),
-        [customFetch]: proxiedFetch as CustomFetch,
-        ...(LOOPBACK.test(issuer) ? { execute: [allowInsecureRequests] } : {}),
-      },
-    );
+      ...(LOOPBACK.test(issuer) ? { execute: [allowInsecureRequests] } : {}),
+    });
   }
 }
 

@@ -37,8 +37,7 @@ interface LiveSession {
 
 /** How often each open event stream checks whether its user has signed out on another replica, or has a different role now. */
 const CHECK_MS = 3_000;
-/** The maximum number of cookie renewals within one idle timeout. */
-const RENEWALS = 20;
+const RENEWALS_PER_IDLE_TIMEOUT = 20;
 
 /**
  * Stores sessions in signed cookies, so that any replica accepts them. The server keeps state only for live views (server-sent events),
@@ -73,11 +72,12 @@ export class SignedSessions implements Disposable {
       this.#stop(claims.id);
       return undefined;
     }
-    const { session } = this.#liveOf(claims, grants);
-    const isRenewed = nowMs - claims.seenMs > idleMs / RENEWALS;
+    const { session } = this.#trackSession(claims, grants);
+    const isRenewed = nowMs - claims.seenMs > idleMs / RENEWALS_PER_IDLE_TIMEOUT;
     return { session, claims, ...(isRenewed ? { renewed: encode({ ...claims, seenMs: nowMs }) } : {}) };
   }
 
+  /** Signs out one session, or with `isEverywhere`, all sessions of its user. */
   async end(claims: Claims, isEverywhere: boolean): Promise<void> {
     await this.#options.ended.end({ key: isEverywhere ? userKey(claims) : claims.id, atMs: this.#now() });
     await this.checkLive();
@@ -102,11 +102,13 @@ export class SignedSessions implements Disposable {
     const { ended, lifetimeMs, grantsOf } = this.#options;
     const { id, beganMs } = claims;
     if (this.#now() > beganMs + lifetimeMs || ended.endedAtMs(id) !== undefined) return undefined;
+    // The user has signed out everywhere since this session began.
     if (beganMs <= (ended.endedAtMs(userKey(claims)) ?? -1)) return undefined;
     return await grantsOf(claims);
   }
 
-  #liveOf(claims: Claims, grants: readonly Grant[]): LiveSession {
+  /** Returns the tracked session. If its grants have changed, its live views are closed, and a new session object replaces it. */
+  #trackSession(claims: Claims, grants: readonly Grant[]): LiveSession {
     const known = this.#live.get(claims.id);
     if (known !== undefined && isDeepStrictEqual(known.grants, grants)) return known;
     known?.stop.abort();

@@ -18,6 +18,7 @@ export function afterRestore(
   nowMs: number,
 ): Pick<RestorePlan, 'starts' | 'answering'> {
   const members = currentEtcd(capture, nowMs)?.members ?? [];
+  // A member has a version only if it has responded.
   const answering = members.filter(({ version }) => version !== undefined).map(({ name }) => name);
   return { ...(answering.length === 0 ? {} : { answering }), starts: startCommands(restored, capture) };
 }
@@ -27,19 +28,20 @@ function startCommands(
   capture: ClusterReport['capture'],
 ): NonNullable<RestorePlan['starts']> {
   const initialCluster = parseInitialCluster(restored.initialCluster);
-  const old = capture?.etcd?.members ?? [];
+  const oldMembers = capture?.etcd?.members ?? [];
   // If a new member has the same peer URL as an old member, it also gets the old member's client URL.
   const clientUrls = initialCluster.flatMap(({ name, peerUrls }) => {
-    const clientUrl = old.find(({ peerUrl }) => peerUrl === peerUrls[0])?.clientUrl;
+    const clientUrl = oldMembers.find(({ peerUrl }) => peerUrl === peerUrls[0])?.clientUrl;
     return clientUrl === undefined ? [] : [`${name}=${clientUrl}`];
   });
   const members = dataDirs.map(({ member, dataDir }) => ({
     spec: initialCluster.find(({ name }) => name === member)!,
     dataDir,
   }));
-  const etcdVersion = old.find(({ version }) => version !== undefined)?.version ?? '3.5';
+  const etcdVersion = oldMembers.find(({ version }) => version !== undefined)?.version ?? '3.5';
   const quota = quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`];
   try {
+    // The old client URLs are used only if every new member has one.
     const options = clientUrls.length === initialCluster.length ? { clientUrls: clientUrls.join(',') } : {};
     return planStart({ initialCluster, token, members, etcdVersion }, options).map((start) => ({
       member: start.name,

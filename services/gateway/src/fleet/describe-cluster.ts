@@ -6,10 +6,7 @@ import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
 import { describeReport, describeServices, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
 import type { FleetReports } from './fleet-lines.ts';
 
-/**
- * Returns the report of one cluster.
- * @throws EtcdOpsError USAGE when there is no such cluster.
- */
+/** Returns the report of one cluster. @throws EtcdOpsError USAGE when there is no such cluster. */
 export function requireReport({ clusters }: FleetReports, name: string): ClusterReport {
   const report = clusters.find(({ cluster }) => cluster === name);
   if (report !== undefined) return report;
@@ -36,6 +33,7 @@ export function describeDetails(
     ...describeServices(fleet, wording),
     ...(report.repository?.lacksKey && { lacksKey: true }),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),
+    // etcd has been seen, but that report is no longer current.
     ...(etcd !== undefined && currentEtcd(report.capture, atMs) === undefined ? { isSilent: true } : {}),
     members: (etcd?.members ?? []).map(({ leader, learner, peerUrl, ...facts }): ClusterMember => ({
       ...facts,
@@ -91,11 +89,13 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
  */
 function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
   const { last, failures } = report;
+  // A failure's `of` is a kind of task, or `capture`, which is not a task.
   const kinds = new Set([...Object.keys(last), ...failures.map(({ of }) => of).filter((of) => of !== 'capture')]);
   return [...kinds]
     .flatMap((kind): ClusterTask[] => {
       const failure = failures.find(({ of }) => of === kind);
       if (failure !== undefined) {
+        // The console shows similar failures of many clusters as one group.
         const group = groupOf(failedTaskProblem(failure), report).key;
         return [{ kind, state: 'failed', at: failure.at, failure: describeStanding(failure, describe), group }];
       }

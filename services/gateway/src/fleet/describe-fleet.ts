@@ -32,6 +32,7 @@ import { nextTicks } from '@etcd-ops/service-kit/schedules';
 import type { Language } from '@etcd-ops/texts';
 import type { FleetReports } from './fleet-lines.ts';
 
+/** `tick` is the first scheduled time after `fromMs`, so it is the answer for any time in between. */
 interface CachedTick {
   fromMs: number;
   tick: string;
@@ -44,8 +45,8 @@ const tickCache = new Map<string, CachedTick>();
 /** Returns when the next full snapshot is due, or undefined if none is scheduled. */
 function nextFull(schedules: ClusterReport['schedules'], nowMs: number): string | undefined {
   const key = `${schedules.timezone} ${schedules.full}`;
-  const found = tickCache.get(key);
-  if (found !== undefined && found.fromMs <= nowMs && nowMs < Date.parse(found.tick)) return found.tick;
+  const cached = tickCache.get(key);
+  if (cached !== undefined && cached.fromMs <= nowMs && nowMs < Date.parse(cached.tick)) return cached.tick;
   const { full: tick } = nextTicks(schedules, nowMs);
   if (tickCache.size >= CACHED_TICKS_MAX) tickCache.clear();
   if (tick !== undefined) tickCache.set(key, { fromMs: nowMs, tick });
@@ -69,14 +70,14 @@ const STATE_ORDER = Object.keys(CLUSTER_STATES);
  * The number of clusters to process before yielding to the event loop. A browser requests the console's scripts while the cluster list is
  * being built, and those requests must not have to wait.
  */
-const CLUSTERS_IN_TURN = 100;
+const CLUSTERS_PER_TURN = 100;
 
 /** Converts the reports of all clusters into the console's list, with the worst state first. */
 export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const report of clusters) {
     described.push(withDeletion(describeReport(report, atMs, wording, fleet), report));
-    if (described.length % CLUSTERS_IN_TURN === 0) await nextTurn();
+    if (described.length % CLUSTERS_PER_TURN === 0) await nextTurn();
   }
   return {
     asOf: new Date(atMs).toISOString(),
@@ -106,11 +107,12 @@ export function describeServices(
  * Finds the mass-deletion alarm to which a reported problem refers. In version 0.3 and earlier, the restorer service sends only the newest
  * alarm.
  */
-function alarmOf(
+function alarmFields(
   { cluster, deletions }: ClusterReport,
   facts: object,
   flags: readonly string[],
 ): Pick<ClusterProblem, 'deletion' | 'unpin' | 'hasVolumes'> {
+  // The facts of such a problem are the alarm object itself, so they are compared by identity.
   const alarms = deletions?.alarms?.filter((alarm) => alarm === facts) ?? [];
   const deletion = facts === deletions?.newest ? deletions.newest : summarizeAlarms(alarms)?.newest;
   if (deletion === undefined) return {};
@@ -129,9 +131,11 @@ function alarmOf(
  */
 function withDeletion(cluster: FleetCluster, { deletions }: ClusterReport): FleetCluster {
   if (deletions === undefined) return cluster;
+  // `open` counts all unresolved alarms, including the newest.
   return { ...cluster, deletion: { ...deletions.newest, others: deletions.open - 1 } };
 }
 
+/** Sorts critical clusters first, then by state, then those with warnings, and finally by name. */
 function worstFirst(left: FleetCluster, right: FleetCluster): number {
   return (
     Number(right.urgency === 'bad') - Number(left.urgency === 'bad') ||
@@ -159,7 +163,7 @@ export function describeReport(
     state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
   const { revision, headRevision } = (isUnreachable ? undefined : capture) ?? {};
   const bytes = databaseBytes(capture?.etcd) ?? last['full']?.plainBytes;
-  const next = nextFull(schedules, nowMs);
+  const nextFullAt = nextFull(schedules, nowMs);
   const described = problems.map((problem) => ({
     ...describeProblem(problem, {
       language,
@@ -168,7 +172,7 @@ export function describeReport(
       lacksKey: report.repository?.lacksKey === true,
     }),
     group: groupOf(problem, report),
-    ...alarmOf(report, problem.facts, flags),
+    ...alarmFields(report, problem.facts, flags),
   }));
   return {
     name,
@@ -192,7 +196,7 @@ export function describeReport(
     ...(isAlmostFull(capture?.etcd) ? { isAlmostFull: true } : {}),
     ...(capture?.written === undefined ? {} : { written: capture.written }),
     ...(last['full'] === undefined ? {} : { lastFull: { at: last['full'].at, ok: last['full'].ok } }),
-    ...(next === undefined ? {} : { nextFull: next }),
+    ...(nextFullAt === undefined ? {} : { nextFull: nextFullAt }),
   };
 }
 

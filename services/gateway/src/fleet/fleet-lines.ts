@@ -5,10 +5,10 @@ import { isAnswerOfChange } from '@etcd-ops/health';
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
 /**
- * The time that is added to `FRESH_MS` for each cluster, so that a large fleet is listed less often. Pages poll every 5 s. Listing a
- * thousand clusters takes the restorer service 0.4 s, and creates megabytes of garbage in this process.
+ * A list stays fresh for this long per cluster, if that exceeds `FRESH_MS`, so that a large fleet is listed less often. Pages poll every
+ * 5 s. Listing a thousand clusters takes the restorer service 0.4 s, and creates megabytes of garbage in this process.
  */
-const FRESH_MS_EACH = 4;
+const FRESH_MS_PER_CLUSTER = 4;
 const FRESH_MS_MAX = 5_000;
 /**
  * The maximum age of a cached cluster list that is still served while a new list is being fetched. Fetching takes a second for a thousand
@@ -42,7 +42,7 @@ export class FleetLines {
   readonly #stateDir: string | undefined;
   #confirmedMs = -Infinity;
   #cached: Listing | undefined;
-  #next: Promise<Listing> | undefined;
+  #refreshing: Promise<Listing> | undefined;
 
   /** @param stateDir The state directory, if the bus is a daemon's private NATS. */
   constructor(bus: Bus, stateDir?: string) {
@@ -58,31 +58,33 @@ export class FleetLines {
   /** @throws EtcdOpsError BUS_UNREACHABLE when no restorer answers. */
   async read(): Promise<FleetReports> {
     const ageMs = this.#cached === undefined ? Infinity : performance.now() - this.#cached.readMs;
-    const sizeMs = Math.min((this.#cached?.answer.clusters.length ?? 0) * FRESH_MS_EACH, FRESH_MS_MAX);
-    if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#cached!.answer;
+    const fleetFreshMs = Math.min((this.#cached?.answer.clusters.length ?? 0) * FRESH_MS_PER_CLUSTER, FRESH_MS_MAX);
+    if (ageMs <= Math.max(FRESH_MS, fleetFreshMs)) return this.#cached!.answer;
     // A request would wait for its timeout, because a daemon's NATS server stops with the daemon.
     if (this.#stateDir !== undefined && !this.#bus.connected) throw notActive(this.#stateDir);
-    this.#next ??= this.#readNext();
-    if (ageMs > USABLE_MS) return (await this.#next).answer;
+    this.#refreshing ??= this.#refresh();
+    if (ageMs > USABLE_MS) return (await this.#refreshing).answer;
     // A failed refresh is ignored while the cached listing is still usable.
-    this.#next.catch(() => undefined);
+    this.#refreshing.catch(() => undefined);
     return this.#cached!.answer;
   }
 
-  async #readNext(): Promise<Listing> {
+  async #refresh(): Promise<Listing> {
     const readMs = performance.now();
     try {
       this.#cached = { readMs, answer: await this.#fetchAllPages() };
       return this.#cached;
     } finally {
-      this.#next = undefined;
+      this.#refreshing = undefined;
     }
   }
 
   async #fetchAllPages(): Promise<FleetReports> {
     const clusters: ClusterReport[] = [];
     let page: FleetAnswer | undefined;
+    // The list is as old as its oldest page.
     let atMs = Infinity;
+    // The flag is left out of the request instead of being false.
     const confirm = performance.now() - this.#confirmedMs >= CONFIRM_MS || undefined;
     if (confirm) this.#confirmedMs = performance.now();
     do {

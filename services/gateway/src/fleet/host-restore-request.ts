@@ -53,8 +53,8 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
   const { cluster, body, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = body;
   // Use the time estimate for one member, because the hosts restore in parallel.
-  const facts = summarizePlan(plan, restoreMs);
-  const { revision, timeline, continuesAt } = facts;
+  const summary = summarizePlan(plan, restoreMs);
+  const { revision, timeline, continuesAt } = summary;
   const token = newClusterToken();
   const state = {
     revision,
@@ -66,5 +66,5 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
   const commands = hosts.map((host) =>
     equivalentCommand(hostStartRequest(cluster, { ...state, initialCluster, host }), reach),
   );
-  return { ...facts, token, commands };
+  return { ...summary, token, commands };
 }

@@ -44,5 +44,6 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
   // The `nats` CLI cannot read a password or token from a file, so pass it in an environment variable, which keeps it out of the process
   // list. The CLI expects a token in place of the user name.
   const variable = passwordFile === undefined ? 'NATS_USER' : 'NATS_PASSWORD';
+  // The shell gets the file as `$0`, and the `nats` command as `"$@"`.
   return ['sh', '-c', `${variable}=$(cat "$0") "$@"`, secretFile, ...words];
 }

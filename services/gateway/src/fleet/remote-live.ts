@@ -75,6 +75,7 @@ export class RemoteLive implements Live {
       try {
         changes = await this.#callRestorer('watch', { prefix, ...(position === undefined ? {} : { after: position }) });
       } catch (error) {
+        // A failure before the first event, a rejected login and a bug are reported.
         if (position === undefined || !isEtcdOpsError(error) || error.code === 'ETCD_AUTH') throw error;
         // End the stream. The browser keeps reconnecting until a restorer responds.
         return;

@@ -22,10 +22,7 @@ export function restoreRequest(cluster: string, body: RestoreBody): Omit<PlanReq
   };
 }
 
-/**
- * Validates the options that change the restored state.
- * @throws EtcdOpsError USAGE if `changes` contains any other option.
- */
+/** Validates the options that change the restored state. @throws EtcdOpsError USAGE if `changes` contains any other option. */
 export function parseRestoreChanges({ changes = {} }: Pick<RestoreBody, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
   if (data !== undefined) return data;
@@ -60,12 +57,14 @@ export function describeRestore(plan: PlanAnswer, { cluster, body, restoreMs, ..
   const { token = newClusterToken() } = body;
   return {
     token,
+    // One restorer writes the members' directories one after the other.
     ...summarizePlan(plan, restoreMs === undefined ? undefined : restoreMs * body.members.length),
     // The command names the revision, so that it restores the same state if it is run later.
     command: equivalentCommand(restoreRequest(cluster, { ...body, revision, timeline, token }), reach),
   };
 }
 
+/** Returns the fields of a plan that the console's preview shows. `expectedMs` is the estimated duration of the restore. */
 export function summarizePlan(
   plan: PlanAnswer,
   expectedMs: number | undefined,

@@ -4,16 +4,17 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { answer } from './answers.ts';
 import type { AuditLine } from './audit.ts';
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 const RECENT_MAX = 1_000;
 
 interface AuditTrail {
+  /** Returns the actions whose sequence number is below `before`, newest first. */
   page(before: number | undefined): Promise<AuditPage>;
 }
 
 /** Returns the audit log that is stored in the fleet's NATS stream. It has the actions of all consoles. */
 export function storedActions(bus: Bus): AuditTrail {
-  return { page: async (before) => ({ ...(await readActions(bus, { before, limit: PAGE })), isStored: true }) };
+  return { page: async (before) => ({ ...(await readActions(bus, { before, limit: PAGE_SIZE })), isStored: true }) };
 }
 
 /** An in-memory audit log with the most recent actions of this process. */
@@ -22,8 +23,8 @@ export class RecentActions implements AuditTrail {
   #sequence = 0;
 
   add(line: AuditLine): void {
-    // Skip an entry that repeats the previous entry, so that repeats do not push other entries out of the log. Repeats are common, because
-    // a page polls a key's value every few seconds, and anyone can send requests that get rejected.
+    // Skip a read that repeats the previous entry, and requests without a session, so that they do not push other entries out of the log.
+    // A page polls a key's value every few seconds, and anyone can send requests that get rejected.
     const { sequence: _, time: _time, ...last } = this.#actions.at(-1) ?? {};
     if (line.action.startsWith('GET ') && JSON.stringify(last) === JSON.stringify(line)) return;
     if (line.outcome === 'LINK_NEEDED' || line.outcome === 'SIGN_IN_NEEDED') return;
@@ -33,8 +34,8 @@ export class RecentActions implements AuditTrail {
 
   async page(before = Infinity): Promise<AuditPage> {
     const older = this.#actions.filter(({ sequence }) => sequence < before);
-    const actions = older.slice(-PAGE).toReversed();
-    return { actions, isStored: false, ...(older.length > PAGE ? { next: actions.at(-1)!.sequence } : {}) };
+    const actions = older.slice(-PAGE_SIZE).toReversed();
+    return { actions, isStored: false, ...(older.length > PAGE_SIZE ? { next: actions.at(-1)!.sequence } : {}) };
   }
 }
 

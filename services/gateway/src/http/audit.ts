@@ -30,6 +30,7 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** Details for the audit log that are not in the URL, such as the keys in a request body. */
     auditFacts: AuditFacts | undefined;
+    /** The code of the error with which the request failed, which the error handler sets. */
     problemCode: string | undefined;
     /** The audit entry that was recorded when the response began. */
     auditLine: AuditLine | undefined;
@@ -62,7 +63,7 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
     const named = AUDITED_PARAMS.flatMap((name) =>
       typeof parameters[name] === 'string' ? [[name, parameters[name]] as const] : [],
     );
-    const about = shortened({ ...Object.fromEntries(named), ...auditFacts });
+    const about = withTruncatedNames({ ...Object.fromEntries(named), ...auditFacts });
     const role = session.roleFor(typeof cluster === 'string' ? cluster : undefined);
     const line: AuditLine = {
       ...(session.user === undefined ? {} : { user: session.user }),
@@ -79,7 +80,7 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
   });
 }
 
-function shortened(facts: AuditFacts): AuditFacts {
+function withTruncatedNames(facts: AuditFacts): AuditFacts {
   const cut = (name: string): string =>
     name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX)}... (${name.length} characters)` : name;
   return Object.fromEntries(

@@ -38,12 +38,13 @@ import { hostRestoreRoutes } from './host-restore-routes.ts';
 /** The timeout of a restore plan. Finding the point in time before a deletion may take a minute. */
 const PLAN_TIMEOUT_MS = 60_000;
 /** How long a request for a named backup waits if another full snapshot is already running. */
-const EARLIER_FULL = { snapshotMs: 15 * 60_000 };
+const EARLIER_FULL_TIMEOUTS = { snapshotMs: 15 * 60_000 };
 
 /** Routes of one cluster of a fleet: its state, and tasks for its services. */
 export function clusterRoutes(
   options: FleetRoutesOptions & { reads: Reads; progress: ProgressMemory },
 ): FastifyPluginAsyncZod {
+  // `lines` has the cached status reports of all clusters.
   const { bus, lines, progress, describeFailure } = options;
   return async (app) => {
     app.get(
@@ -53,10 +54,10 @@ export function clusterRoutes(
         schema: clusterAnswer('Returns the members, alarms and tasks of a cluster', clusterDetailsSchema),
       },
       async ({ params, headers }) => {
-        const read = await lines.read();
+        const reports = await lines.read();
         const wording = wordingFor(headers, options);
-        const facts = { ...read, running: progress.runningIn(params.cluster), wording };
-        return describeDetails(requireReport(read, params.cluster), facts);
+        const facts = { ...reports, running: progress.runningIn(params.cluster), wording };
+        return describeDetails(requireReport(reports, params.cluster), facts);
       },
     );
     app.get(
@@ -101,7 +102,8 @@ export function clusterRoutes(
         const { state, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = job.progress ?? {};
         const { file } = readSummary('restore', job.summary);
-        const standing = failure === undefined ? undefined : { ...failure, of: kind, at: job.finishedAt ?? acceptedAt };
+        const taskFailure =
+          failure === undefined ? undefined : { ...failure, of: kind, at: job.finishedAt ?? acceptedAt };
         return {
           state,
           ...(waitingFor && { waitingFor }),
@@ -109,9 +111,9 @@ export function clusterRoutes(
           ...(bytesDone === undefined ? {} : { bytesDone }),
           ...(bytesTotal === undefined ? {} : { bytesTotal }),
           ...(file === undefined ? {} : { file }),
-          ...(standing === undefined
+          ...(taskFailure === undefined
             ? {}
-            : { failure: describeStanding(standing, describeFor(headers, describeFailure)) }),
+            : { failure: describeStanding(taskFailure, describeFor(headers, describeFailure)) }),
         };
       },
     );
@@ -143,7 +145,11 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
         const { cluster } = request.params;
         const { name } = request.body;
         request.auditFacts = { name };
-        const full = await takeFull(bus, { name: cluster, timeouts: EARLIER_FULL }, { signal: closing.signal });
+        const full = await takeFull(
+          bus,
+          { name: cluster, timeouts: EARLIER_FULL_TIMEOUTS },
+          { signal: closing.signal },
+        );
         return await pinFull(bus, full, { cluster, name, reason: name }, { signal: closing.signal });
       },
     );
@@ -196,6 +202,7 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
           reads.timeline(cluster),
         ]);
         const described = describeRestore(plan, { cluster, body, restoreMs, ...commandReach(options, cluster) });
+        // A snapshot file needs no commands for starting etcd.
         if (body.asFile === true) return described;
         const restored = { ...described, initialCluster: request.initialCluster!, dataDirs: request.dataDirs! };
         return { ...described, ...afterRestore(restored, requireReport(await lines.read(), cluster), Date.now()) };

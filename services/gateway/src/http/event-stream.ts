@@ -42,6 +42,7 @@ const HEARTBEAT_MS = 15_000;
  */
 const LIFETIME_MS = 3_600_000;
 const RECONNECT_MS = 2_000;
+/** The maximum number of open streams per session. */
 const STREAMS_MAX = 24;
 
 const openStreams = new WeakMap<Session, number>();
@@ -69,9 +70,12 @@ export function sendEvents(
   const signal = AbortSignal.any([closed.signal, session.ended, AbortSignal.timeout(LIFETIME_MS)]);
   const after = headers['last-event-id'];
   const events = read({ after: Array.isArray(after) ? after[0] : after, signal });
-  const body = Readable.from(frames(events, { signal, heartbeatMs, problemOf: (error) => request.problemOf(error) }), {
-    highWaterMark: 1,
-  });
+  const body = Readable.from(
+    streamChunks(events, { signal, heartbeatMs, problemOf: (error) => request.problemOf(error) }),
+    {
+      highWaterMark: 1,
+    },
+  );
   signal.addEventListener('abort', () => void body.destroy(), { once: true });
   // Listen for `close` on the raw response instead of the body. The body closes only after its generator has ended, and the generator ends
   // only after this handler has aborted the signal.
@@ -89,7 +93,7 @@ interface FrameOptions {
   problemOf: (error: unknown) => Problem;
 }
 
-async function* frames(
+async function* streamChunks(
   events: AsyncIterable<StreamEvent>,
   { signal, heartbeatMs, problemOf }: FrameOptions,
 ): AsyncGenerator<string> {
@@ -99,16 +103,17 @@ async function* frames(
     let next = source.next();
     while (!signal.aborted) {
       const result = await withTimeout(next, heartbeatMs, { signal });
+      // No event has come in time, so a comment line is sent as the heartbeat. The same `next` is awaited again.
       if (result === undefined) {
         yield ':\n\n';
         continue;
       }
       if (result.done === true) return;
-      yield frame(result.value);
+      yield formatEvent(result.value);
       next = source.next();
     }
   } catch (error) {
-    if (!signal.aborted) yield frame({ name: 'problem', data: problemOf(error) });
+    if (!signal.aborted) yield formatEvent({ name: 'problem', data: problemOf(error) });
   } finally {
     // Do not await the source: if it is waiting for its next event, only the abort signal ends it.
     void source.return?.().catch(() => undefined);
@@ -116,7 +121,7 @@ async function* frames(
 }
 
 /** Formats one event. Its data fits on one line, because serialised JSON has no line breaks. */
-function frame({ id, name, data }: StreamEvent): string {
+function formatEvent({ id, name, data }: StreamEvent): string {
   const lines = [
     ...(id === undefined ? [] : [`id: ${id}`]),
     ...(name === undefined ? [] : [`event: ${name}`]),

@@ -39,7 +39,6 @@ import type { KubeTarget } from '../undo/kube-target.ts';
 import { PlanSeal } from '../undo/plan-seal.ts';
 
 export interface GatewayOptions {
-  /** Read access to the backups. */
   reads: Reads;
   /** The fleet from which `reads` gets its data. It is undefined if repositories or files are read directly. */
   fleet?: FleetConnection | undefined;
@@ -67,7 +66,6 @@ export interface Gateway extends AsyncDisposable {
   app: FastifyInstance;
   /** Returns the path of a new one-time link, including its secret. */
   newLink(): string;
-  /** The permission that each API route needs. */
   rights: readonly RouteRight[];
 }
 
@@ -78,7 +76,6 @@ const HEADER_BYTES_MAX = 512 * 1024;
  * body, of 4 MiB, arrives in time at 300 kbit/s. The response may take any time (Node's documentation of `server.requestTimeout`).
  */
 const REQUEST_TIMEOUT_MS = 120_000;
-/** How often Node looks for requests that have timed out. */
 const TIMEOUT_CHECK_MS = 5_000;
 const SECRET_BYTES = 32;
 
@@ -95,10 +92,12 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     describeFailure,
     onFault,
   } = options;
+  // Everything in `opened` is closed if the setup fails. Otherwise it is handed to the returned gateway.
   await using opened = new AsyncDisposableStack();
   opened.use(reads);
   for (const cluster of directClusters.values()) opened.use(cluster);
   const links = opened.use(new LinkAccess());
+  // A grant can select clusters by their labels.
   const labels =
     fleet === undefined || signIn === undefined ? undefined : opened.use(await ClusterLabels.open(fleet.lines));
   const access: Access =
@@ -106,6 +105,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
       ? links
       : opened.use(await SignInAccess.open({ labelsOf: (cluster) => labels?.of(cluster), ...signIn }));
   const live = liveClusters(directClusters, fleet);
+  // The seal encrypts the digests of planned undeletes and rollbacks, which browsers send back to confirm a plan.
   const seal = new PlanSeal(access.secret ?? randomBytes(SECRET_BYTES).toString('hex'));
   const base = basePathOf(signIn?.config.url);
   const app = await createApp(signIn?.config, { opened, onFailure: options.onCertificateFailure });
@@ -117,6 +117,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   app.setErrorHandler(async (error, request, reply) => {
     const problem = request.problemOf(error);
     request.problemCode = problem.code;
+    // A browser that navigates to a page gets the error as HTML.
     if (request.headers.accept?.startsWith('text/html') === true) {
       return reply
         .code(problem.status)
@@ -136,6 +137,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     audit?.(line);
   });
   const rights = await guard(app, access);
+  // On the host of a daemon (`nearby`), the settings of the cluster are loaded before any of its routes runs.
   app.addHook('preHandler', async ({ params, routeOptions }) => {
     const { cluster } = (params ?? {}) as { cluster?: string };
     if (cluster !== undefined && routeOptions.config.isWithoutDaemon !== true) await fleet?.nearby?.prepare(cluster);
@@ -161,6 +163,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   }
   await app.register(liveRoutes(live, reads), { prefix: '/api/v1/clusters/:cluster/live' });
   await app.register(liveAdminRoutes(live), { prefix: '/api/v1/clusters/:cluster/live' });
+  // The list has the API requests that the first page needs, so that the browser can preload them.
   if (pages !== undefined) {
     await servePages(
       app,
@@ -196,6 +199,7 @@ function liveClusters(
     flagsOf: (cluster) => directClusters.get(cluster)?.flags ?? fleet?.nearby?.flags(cluster)?.etcd ?? [],
     commandUses: (cluster) => {
       if (fleet?.nearby?.flags(cluster) !== undefined) return 'endpoints';
+      // Says how a printed command reaches the cluster: through NATS, through etcd's endpoints, or not at all.
       return fleet?.nats !== undefined ? 'nats' : directClusters.has(cluster) ? 'endpoints' : undefined;
     },
     absence,

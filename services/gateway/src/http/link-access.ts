@@ -15,13 +15,13 @@ export class LinkAccess implements Access {
   readonly #sessions = new Map<string, Session>();
   readonly #ended = new AbortController();
 
-  /** Returns the path of a new one-time link, including its secret. */
   newLink(): string {
     const secret = newSecret();
     this.#links.add(secret);
     return `${LINK_PATH}?link=${secret}`;
   }
 
+  /** Only the link itself can be requested without a session. */
   isPublic({ url }: FastifyRequest): boolean {
     return url.split('?')[0] === LINK_PATH;
   }
@@ -46,7 +46,7 @@ export class LinkAccess implements Access {
     app.get<{ Querystring: { link?: string } }>(
       LINK_PATH,
       { schema: { hide: true }, config: { isAudited: true } },
-      async (request, reply) => this.#open(request, reply),
+      async (request, reply) => this.#redeemLink(request, reply),
     );
   }
 
@@ -54,7 +54,8 @@ export class LinkAccess implements Access {
     this.#ended.abort();
   }
 
-  #open(request: FastifyRequest<{ Querystring: { link?: string } }>, reply: FastifyReply): FastifyReply {
+  /** Exchanges a link for a session cookie. A link that has been used still redirects a browser that has a session. */
+  #redeemLink(request: FastifyRequest<{ Querystring: { link?: string } }>, reply: FastifyReply): FastifyReply {
     if (this.#links.delete(request.query.link ?? '')) {
       const secret = newSecret();
       request.session = { user: undefined, can: () => true, roleFor: () => 'admin', ended: this.#ended.signal };

@@ -10,7 +10,7 @@ interface Listener {
 
 const LOOPBACK = '127.0.0.1';
 /** How often the TLS files are read again. This is often enough, because certificates are renewed days before they expire. */
-const RENEWAL_MS = 30_000;
+const RELOAD_MS = 30_000;
 
 export type TlsFiles = NonNullable<AccessConfig['tls']>;
 
@@ -19,10 +19,7 @@ export interface TlsPair {
   key: string;
 }
 
-/**
- * Listens on 127.0.0.1 only.
- * @returns the address without a path.
- */
+/** Listens on 127.0.0.1 only, and returns the address without a path. */
 export async function listenLocally({ app }: Listener, port: number): Promise<string> {
   return await app.listen({ host: LOOPBACK, port });
 }
@@ -30,11 +27,12 @@ export async function listenLocally({ app }: Listener, port: number): Promise<st
 /** Listens on the address in the access settings. */
 export async function listenFor({ app }: Listener, { listen }: AccessConfig): Promise<string> {
   const colon = listen.lastIndexOf(':');
+  // An IPv6 address is written in brackets.
   const host = listen.slice(0, colon).replaceAll(/[[\]]/g, '');
   return await app.listen({ host, port: Number(listen.slice(colon + 1)) });
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID */
+/** Reads a certificate and its private key. Throws CONFIG_INVALID if a file is unreadable or has no usable PEM content. */
 export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsPair> {
   const read = async (path: string, use: 'certificates' | 'key'): Promise<string> => {
     const bytes = await readFile(path).catch((cause: unknown) => {
@@ -80,7 +78,7 @@ export function followTlsFiles(
   server: Server,
   files: TlsFiles,
   current: TlsPair,
-  { onFailure = () => undefined, everyMs = RENEWAL_MS }: FollowOptions = {},
+  { onFailure = () => undefined, everyMs = RELOAD_MS }: FollowOptions = {},
 ): Disposable {
   let { cert, key } = current;
   let failed = { message: '', times: 0 };
@@ -91,7 +89,7 @@ export function followTlsFiles(
     isReading = true;
     try {
       const next = await readTlsPair(files);
-      if (next.cert !== cert || next.key !== key) apply(server, next, files);
+      if (next.cert !== cert || next.key !== key) useTlsPair(server, next, files);
       ({ cert, key } = next);
       failed = { message: '', times: 0 };
     } catch (error) {
@@ -107,7 +105,7 @@ export function followTlsFiles(
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-function apply(server: Server, pair: TlsPair, { certFile, keyFile }: TlsFiles): void {
+function useTlsPair(server: Server, pair: TlsPair, { certFile, keyFile }: TlsFiles): void {
   try {
     server.setSecureContext(pair);
   } catch (cause) {

@@ -31,6 +31,7 @@ export function problemOf(thrown: unknown, language: Language, describe: Describ
   }
   if (error instanceof LiveChangeError) return problemOf(new HttpProblem(error.code), language, describe);
   const { statusCode = 500, message } = error as FastifyError;
+  // Fastify itself rejects a malformed request with a 4xx status. Any other unknown error is a bug (`FAULT`).
   if (!(error instanceof HttpProblem) && statusCode >= 400 && statusCode < 500) {
     const remedy = { en: '/api/v1/openapi.json describes all requests.', zh: '各请求的格式见 /api/v1/openapi.json。' };
     const title = { en: 'The request does not match the API schema', zh: '请求不符合 API 定义' };
@@ -60,6 +61,7 @@ const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 
 /** Returns the error page for users without access. The page has no styles, because these users may not load the style sheet. */
 export function problemPage({ title, detail, remedy, code }: Problem, language: Language, base = ''): string {
+  // Escapes the texts for HTML, and turns `backquotes` into code elements.
   const [head, ...lines] = [title, detail, remedy].map((text) =>
     text.replaceAll(/[&<>"]/g, (letter) => `&#${letter.codePointAt(0)};`).replaceAll(/`([^`]+)`/g, '<code>$1</code>'),
   );

@@ -16,7 +16,7 @@ declare module 'fastify' {
   }
 }
 
-const API = '/api/';
+const API_PREFIX = '/api/';
 
 export interface RouteRight {
   method: string;
@@ -32,7 +32,7 @@ export interface RouteRight {
 export function requireRights(app: FastifyInstance): readonly RouteRight[] {
   const rights: RouteRight[] = [];
   app.addHook('onRoute', ({ url, method, config }) => {
-    if (!url.startsWith(API)) return;
+    if (!url.startsWith(API_PREFIX)) return;
     const { needs } = config ?? {};
     if (needs !== undefined) {
       rights.push(...[method].flat().map((one) => ({ method: one, url, needs })));
@@ -43,7 +43,7 @@ export function requireRights(app: FastifyInstance): readonly RouteRight[] {
   return rights;
 }
 
-/** @throws HttpProblem NOT_ALLOWED if the session is missing the permission that the route needs. */
+/** Throws an HttpProblem if the session is missing the permission that the route needs. `read` is the permission to see values. */
 export function checkRight({ routeOptions, params, session }: FastifyRequest): void {
   const { needs } = routeOptions.config;
   const { cluster } = (params ?? {}) as { cluster?: string };

@@ -45,10 +45,12 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
         },
       },
       async ({ params, body, session }) => {
+        // Selecting by labels can reveal values, so it needs more than the permission `see`.
         checkSelector(body.select, session, params.cluster);
         await using opened = new AsyncDisposableStack();
         const { context, flags } = await openContext(clusters, params, { opened });
         const request = rollbackRequestAt(params, body);
+        // Only a user who may read values gets their differences.
         const diffs = session.can('read', params.cluster) ? CHANGES_MAX : 0;
         const plan = await planRollback({ ...request, diffs }, context)
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
@@ -118,6 +120,7 @@ async function openContext(
   const { cluster, backups, flags } = access;
   if (backups === undefined) throw noOwnBackups();
   return {
+    // `SERVICE_PLANS` is the memory budget that all plans in this process share.
     context: { cluster, backups: backups.open(momentRef.cluster, opened), memory: opened.use(SERVICE_PLANS.begin()) },
     flags: [...backups.flags(momentRef.cluster), ...flags],
   };

@@ -31,11 +31,12 @@ import { acceptsGzip } from './accepts-gzip.ts';
 import { answer, clusterAnswer, momentAnswer } from './answers.ts';
 import { HttpProblem } from './refusal.ts';
 
-/** @throws HttpProblem SECRET_HIDDEN for a Secret, if the session may not read Secrets. */
+/** Throws the HttpProblem SECRET_HIDDEN for a Secret, if the session may not read Secrets. */
 function checkSecret(session: Session, cluster: string, isSecret: boolean): void {
   if (isSecret && !session.can('read-secrets', cluster)) throw new HttpProblem('SECRET_HIDDEN', 'read-secrets');
 }
 
+/** With `secrets=hide`, a request for a Secret is not refused. It gets the response without the content, from these two functions. */
 function hiddenHistory({ versions, older }: History): History {
   return { versions: versions.map((version) => ({ ...version, changes: [] })), older, isSecret: true };
 }
@@ -103,6 +104,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
         schema: { ...clusterAnswer('Lists the versions of a key', historySchema), querystring: historyQuerySchema },
       },
       async ({ params, query, session }) => {
+        // A Secret is refused by its key before the read, and by its content afterwards.
         const hasSecretName = isSecretKey(keyBytes(query.key));
         if (query.secrets !== 'hide') checkSecret(session, params.cluster, hasSecretName);
         const history = await reads.history(params.cluster, query);
@@ -117,7 +119,6 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
   };
 }
 
-/** The routes that browse the keys of a cluster at one point in time. */
 function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
@@ -167,18 +168,17 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
       async ({ params, query, session }) => {
         const hasSecretName = isSecretKey(keyBytes(query.key));
         if (query.secrets !== 'hide') checkSecret(session, params.cluster, hasSecretName);
-        const read = await reads.value(params, query);
+        const result = await reads.value(params, query);
         // Check the object's kind too, because a copy of a Secret may be stored under any key.
-        const isSecret = hasSecretName || [read.value?.kind, read.since?.kind].includes('Secret');
-        if (isSecret && query.secrets === 'hide') return hiddenValue(read);
+        const isSecret = hasSecretName || [result.value?.kind, result.since?.kind].includes('Secret');
+        if (isSecret && query.secrets === 'hide') return hiddenValue(result);
         checkSecret(session, params.cluster, isSecret);
-        return read;
+        return result;
       },
     );
   };
 }
 
-/** Routes that read all keys or values. */
 function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     // The search uses POST, because proxies log URLs, and the search text may be part of a secret value.

@@ -8,8 +8,8 @@ import { ANONYMOUS } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 
 /** Matches the file names that contain a content hash. Browsers may cache these files, which contain no cluster data. */
-const HASHED = /(?:^|[/\\])assets[/\\][^/\\]+-[\w-]{8}\.\w+$/;
-const TEXT = /^(?:text\/|image\/svg|application\/javascript)/;
+const HASHED_ASSET = /(?:^|[/\\])assets[/\\][^/\\]+-[\w-]{8}\.\w+$/;
+const COMPRESSIBLE_TYPE = /^(?:text\/|image\/svg|application\/javascript)/;
 
 const compress = promisify(gzip);
 
@@ -31,10 +31,11 @@ export async function servePages(
   const compressed = new Map<string, Promise<Buffer>>();
   const readCompressed = async (file: ReadStream): Promise<Buffer> => {
     const path = String(file.path);
-    if (!HASHED.test(path)) return await compress(await buffer(file));
-    const known = compressed.get(path);
-    if (known !== undefined) file.destroy();
-    const content = known ?? buffer(file).then(async (plain) => await compress(plain));
+    if (!HASHED_ASSET.test(path)) return await compress(await buffer(file));
+    const cached = compressed.get(path);
+    // The file has already been opened, and must be closed if the cache makes reading it unnecessary.
+    if (cached !== undefined) file.destroy();
+    const content = cached ?? buffer(file).then(async (plain) => await compress(plain));
     compressed.set(path, content);
     // A failed read is not cached, so the next request retries it.
     content.catch(() => compressed.delete(path));
@@ -42,11 +43,14 @@ export async function servePages(
   };
   await app.register(async (pages) => {
     pages.addHook('onSend', async (request, reply, payload) => {
-      if (!(payload instanceof ReadStream) || !TEXT.test(String(reply.getHeader('content-type')))) return payload;
+      if (!(payload instanceof ReadStream) || !COMPRESSIBLE_TYPE.test(String(reply.getHeader('content-type')))) {
+        return payload;
+      }
       void reply.header('vary', 'accept-encoding');
       const isDocument = String(reply.getHeader('content-type')).startsWith('text/html');
       if (isDocument && preloads !== '' && request.session !== ANONYMOUS) void reply.header('link', preloads);
       if (isDocument && base !== '') {
+        // Makes the relative URLs in the HTML, such as `src="./assets/x.js"`, begin with the base path.
         const document = Buffer.from((await buffer(payload)).toString().replaceAll('="./', () => `="${base}/`));
         void reply.header('content-length', document.length);
         return document;
@@ -63,7 +67,7 @@ export async function servePages(
       lastModified: false,
       acceptRanges: false,
       setHeaders: (reply, path) => {
-        if (HASHED.test(path)) void reply.header('cache-control', 'private, max-age=31536000, immutable');
+        if (HASHED_ASSET.test(path)) void reply.header('cache-control', 'private, max-age=31536000, immutable');
       },
     });
   });

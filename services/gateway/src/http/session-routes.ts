@@ -6,6 +6,7 @@ import type { FleetLines } from '../fleet/fleet-lines.ts';
 import { answer } from './answers.ts';
 import type { Access } from './guard.ts';
 
+/** Describes the user, the available `ways` to sign in, and the user's permissions, optionally for one cluster. */
 export function describeSession(session: Session, ways: Access['ways'], cluster?: string): SessionFacts {
   const { user, endsAtMs } = session;
   return {

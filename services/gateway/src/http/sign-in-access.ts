@@ -30,7 +30,8 @@ export interface SignInOptions {
 
 const OIDC_PATH = '/sign-in/oidc';
 const OIDC_CALLBACK = `${OIDC_PATH}/callback`;
-const WINDOW_MS = 600_000;
+/** The time window of all rate limits. */
+const LIMIT_WINDOW_MS = 600_000;
 const ATTEMPTS_BY_USER = 20;
 /** The limit of sign-in attempts per IP address. It is high because many users may share a company's address. */
 const ATTEMPTS_BY_ADDRESS = 100;
@@ -96,13 +97,14 @@ export class SignInAccess implements Access {
     // Allow GET requests for the pages from any origin, so that links on other sites work.
     if (method === 'GET' && !url.startsWith('/api/')) return;
     const site = headers['sec-fetch-site'];
+    // `none` means that the user opened the URL directly.
     if (site === 'same-origin' || site === 'none') return;
     if (site === undefined && (headers.origin === undefined || hostOf(headers.origin) === host.toLowerCase())) return;
     throw new HttpProblem('CROSS_SITE');
   }
 
   async find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined> {
-    const found = await this.#read(request);
+    const found = await this.#readSession(request);
     if (found?.renewed !== undefined) this.#setSessionCookie(request, reply, found.renewed);
     return found?.session;
   }
@@ -123,16 +125,17 @@ export class SignInAccess implements Access {
   ): Promise<readonly Grant[] | undefined> {
     if (way === 'oidc') return this.#provider?.grantsOf(groups);
     const found = await users?.find(user);
+    // A session that began before the password was changed has ended.
     return found === undefined || beganMs < Date.parse(found.passwordChangedAt) ? undefined : found.grants;
   }
 
   #sessionRoutes(): FastifyPluginAsyncZod {
     return async (app) => {
       const limits = [
-        app.createRateLimit({ max: ATTEMPTS_BY_ADDRESS, timeWindow: WINDOW_MS, keyGenerator: ({ ip }) => ip }),
+        app.createRateLimit({ max: ATTEMPTS_BY_ADDRESS, timeWindow: LIMIT_WINDOW_MS, keyGenerator: ({ ip }) => ip }),
         app.createRateLimit({
           max: ATTEMPTS_BY_USER,
-          timeWindow: WINDOW_MS,
+          timeWindow: LIMIT_WINDOW_MS,
           keyGenerator: ({ body }) => (body as SignIn).user.trim().normalize('NFC'),
         }),
       ];
@@ -148,12 +151,13 @@ export class SignInAccess implements Access {
           const { user, password } = request.body;
           if (this.#passwords === undefined) throw new HttpProblem('SIGN_IN_REFUSED');
           const checked = await this.#passwords.check(user, password);
+          // Too many passwords are being checked at the same time.
           if (checked === undefined) throw new HttpProblem('TOO_MANY_SIGN_INS');
           const { isRight, name } = checked;
           // Record only known user names, because an unknown name may be a password typed into the wrong field.
           if (name !== undefined) request.auditFacts = { user: name };
           if (!isRight || name === undefined) throw new HttpProblem('SIGN_IN_REFUSED');
-          await this.#begin(request, reply, { way: 'password', user: name, groups: [] });
+          await this.#beginSession(request, reply, { way: 'password', user: name, groups: [] });
           return describeSession(request.session, this.ways);
         },
       );
@@ -164,9 +168,9 @@ export class SignInAccess implements Access {
           schema: { ...answer('Signs out', sessionSchema), querystring: signOutQuerySchema },
         },
         async (request, reply) => {
-          const found = await this.#read(request);
+          const found = await this.#readSession(request);
           if (found !== undefined) await this.#sessions.end(found.claims, request.query.everywhere);
-          const { name, options } = this.#cookieOf(request);
+          const { name, options } = this.#sessionCookie(request);
           void reply.clearCookie(name, options);
           return { isSignedIn: false, rights: [], ...this.ways };
         },
@@ -175,59 +179,59 @@ export class SignInAccess implements Access {
   }
 
   #addProviderRoutes(app: FastifyInstance, provider: OidcProvider): void {
-    const cookieOf = (request: FastifyRequest) => {
-      const { name, options } = this.#cookieOf(request);
+    const oidcCookie = (request: FastifyRequest) => {
+      const { name, options } = this.#sessionCookie(request);
       // SameSite must be Lax, so that the browser sends this cookie when the OIDC provider's site redirects back to the console.
       return { name: `${name}-oidc`, options: { ...options, sameSite: 'lax' as const } };
     };
     const limit = app.createRateLimit({
       max: PROVIDER_ANSWERS_BY_ADDRESS,
-      timeWindow: WINDOW_MS,
+      timeWindow: LIMIT_WINDOW_MS,
       keyGenerator: ({ ip }) => ip,
     });
     app.get(OIDC_PATH, { config: { isAudited: true }, schema: { hide: true } }, async (request, reply) => {
       checkEncrypted(request);
-      const { url, secrets } = await orRefusal(request, provider.begin());
-      const { name, options } = cookieOf(request);
+      const { url, secrets } = await orProviderFailed(request, provider.begin());
+      const { name, options } = oidcCookie(request);
       const content = Buffer.from(JSON.stringify(secrets)).toString('base64url');
       return reply.setCookie(name, content, options).redirect(url.href, 303);
     });
     app.get(OIDC_CALLBACK, { config: { isAudited: true }, schema: { hide: true } }, async (request, reply) => {
-      const { name, options } = cookieOf(request);
-      const secrets = secretsOf(request, name);
+      const { name, options } = oidcCookie(request);
+      const secrets = readSignInSecrets(request, name);
       void reply.clearCookie(name, options);
       if (secrets === undefined) throw new HttpProblem('PROVIDER_FAILED');
       await enforceRateLimit(limit, request, reply);
       const [, query = ''] = request.url.split('?');
-      const { hasTooManyGroups, ...identity } = await orRefusal(request, provider.finish(query, secrets));
+      const { hasTooManyGroups, ...identity } = await orProviderFailed(request, provider.finish(query, secrets));
       const hasRole = provider.grantsOf(identity.groups).length > 0;
       if (hasTooManyGroups) {
         request.auditFacts = { user: identity.user, reason: 'the provider left out the groups: there are too many' };
       } else if (!hasRole) request.auditFacts = { reason: 'no grant applies to the groups that the provider sent' };
       if (hasTooManyGroups && !hasRole) throw new HttpProblem('TOO_MANY_GROUPS');
-      await this.#begin(request, reply, identity);
+      await this.#beginSession(request, reply, identity);
       return reply.redirect(`${this.#base}/`, 303);
     });
   }
 
-  async #begin(request: FastifyRequest, reply: FastifyReply, identity: Identity): Promise<void> {
+  async #beginSession(request: FastifyRequest, reply: FastifyReply, identity: Identity): Promise<void> {
     const content = this.#sessions.begin(identity);
     this.#setSessionCookie(request, reply, content);
     request.session = (await this.#sessions.find(content))?.session ?? ANONYMOUS;
   }
 
-  async #read(request: FastifyRequest): ReturnType<SignedSessions['find']> {
-    const content = readSigned(request, this.#cookieOf(request).name);
+  async #readSession(request: FastifyRequest): ReturnType<SignedSessions['find']> {
+    const content = readSigned(request, this.#sessionCookie(request).name);
     return content === undefined ? undefined : await this.#sessions.find(content);
   }
 
   #setSessionCookie(request: FastifyRequest, reply: FastifyReply, content: string): void {
-    const { name, options } = this.#cookieOf(request);
+    const { name, options } = this.#sessionCookie(request);
     void reply.setCookie(name, content, options);
   }
 
   /** Returns the session cookie's name and options. Browsers accept the `__Host-` prefix only over TLS, and only for exactly this host. */
-  #cookieOf(request: FastifyRequest) {
+  #sessionCookie(request: FastifyRequest) {
     const isSecure = request.protocol === 'https';
     return {
       name: isSecure ? '__Host-etcd-ops' : cookieName(request),
@@ -236,13 +240,13 @@ export class SignInAccess implements Access {
   }
 }
 
-/** @throws HttpProblem TOO_MANY_SIGN_INS */
 async function enforceRateLimit(
   limit: ReturnType<FastifyInstance['createRateLimit']>,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<void> {
   const state = await limit(request);
+  // `isAllowed` is true only for a client on the plugin's allow list.
   if (state.isAllowed || !state.isExceeded) return;
   void reply.header('retry-after', state.ttlInSeconds);
   throw new HttpProblem('TOO_MANY_SIGN_INS');
@@ -253,7 +257,7 @@ function readSigned(request: FastifyRequest, name: string): string | undefined {
   return valid ? value : undefined;
 }
 
-function secretsOf(request: FastifyRequest, name: string): SignInSecrets | undefined {
+function readSignInSecrets(request: FastifyRequest, name: string): SignInSecrets | undefined {
   const content = readSigned(request, name);
   if (content === undefined) return undefined;
   const { data } = signInSecretsSchema.safeParse(JSON.parse(Buffer.from(content, 'base64url').toString()));
@@ -265,7 +269,8 @@ function checkEncrypted({ protocol, host }: FastifyRequest): void {
   if (protocol !== 'https' && !LOOPBACK.test(host)) throw new HttpProblem('TLS_NEEDED');
 }
 
-async function orRefusal<Result>(request: FastifyRequest, step: Promise<Result>): Promise<Result> {
+/** Awaits a request to the provider. The cause of a failure goes only to the audit log, and the user gets a general error. */
+async function orProviderFailed<Result>(request: FastifyRequest, step: Promise<Result>): Promise<Result> {
   try {
     return await step;
   } catch (error) {

@@ -57,7 +57,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       },
       async ({ params, body, session }) => {
         checkSelector(body.select, session, params.cluster);
-        const summary = await plan(services, params, body)
+        const summary = await planRequest(services, params, body)
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
         const commandUses = chosenKubeTarget(services, body) ? 'kubeconfig' : clusters.commandUses?.(params.cluster);
@@ -82,8 +82,9 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       },
       async (request, reply) => {
         const { params: momentRef, body, session } = request;
+        // The audit entry says `overwrite: false` unless the request sets that option.
         await answerWithProgress(request, reply, { overwrite: 'false', ...auditFacts(body) }, (send) =>
-          apply(services, { momentRef, body, writer: { user: session.user } }, send),
+          applyRequest(services, { momentRef, body, writer: { user: session.user } }, send),
         );
         return await reply;
       },
@@ -91,7 +92,11 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
   };
 }
 
-async function plan(services: UndeleteServices, momentRef: MomentRef, body: PlanRequest): Promise<UndeleteSummary> {
+async function planRequest(
+  services: UndeleteServices,
+  momentRef: MomentRef,
+  body: PlanRequest,
+): Promise<UndeleteSummary> {
   const { reads, clusters, seal } = services;
   const kubeTarget = chosenKubeTarget(services, body);
   // Normally, the keys are compared with the running cluster. Compare them with a later backup instead if the request specifies one in
@@ -111,13 +116,14 @@ async function plan(services: UndeleteServices, momentRef: MomentRef, body: Plan
       // If the target is a Kubernetes API server, `revision` is undefined. Use the revision in the result instead.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
+      // A plan without a sealed digest cannot be applied, so a read-only API server gets none.
       ...(kubeTarget?.mayWrite(momentRef.cluster) !== false && sealPlan(seal, { confirmation, result })),
       ...(kubeTargets && { kubeTargets }),
     };
   });
 }
 
-async function apply(
+async function applyRequest(
   services: UndeleteServices,
   asked: RouteInput & { body: UndeleteBody },
   send: (line: UndeleteLine) => void,
@@ -134,6 +140,7 @@ async function apply(
     const { result } = await applyUndelete(approved, {
       ...context,
       onProgress: progressLines(send),
+      // A local undelete calls this just before its first write.
       audit: (_planned, write) => {
         send({ state: 'opening' });
         return write();
@@ -166,9 +173,9 @@ async function withContext<Result>(
 ): Promise<Result> {
   await using opened = new AsyncDisposableStack();
   const runLocally = (target: UndeleteTarget, flags: readonly string[], revision?: number): Promise<Result> =>
-    services.reads.withBackups(momentRef, body, async ({ backups, flags: ofBackups }) => {
+    services.reads.withBackups(momentRef, body, async ({ backups, flags: backupFlags }) => {
       const context = { backups, target, memory: opened.use(SERVICE_PLANS.begin()), allowsEmpty: true };
-      return await use({ context, flags: [...ofBackups, ...flags], revision });
+      return await use({ context, flags: [...backupFlags, ...flags], revision });
     });
   const kubeTarget = chosenKubeTarget(services, body);
   if (kubeTarget !== undefined) {
@@ -181,6 +188,7 @@ async function withContext<Result>(
   return await runLocally({ kind: 'etcd', cluster: access.cluster }, flags, revision);
 }
 
+/** Returns the configured API server if the request names it as its target. */
 function chosenKubeTarget({ kubeTarget }: UndeleteServices, body: PlanRequest): KubeTarget | undefined {
   return kubeTarget !== undefined && body.kubeTarget === kubeTargetName(kubeTarget) ? kubeTarget : undefined;
 }

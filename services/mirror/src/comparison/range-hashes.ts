@@ -4,7 +4,6 @@ import { createHash, hash } from 'node:crypto';
 export interface KeyDigest {
   /** The name of the key at the target. */
   key: Buffer;
-  /** The hash of the key's value. */
   value: string;
   /** The id of the key's lease at the target, or 0n if the key has no lease. */
   lease: bigint;
@@ -25,7 +24,7 @@ export interface UnequalRange {
   found: KeyDigest[];
 }
 
-const KEYS_A_RANGE = 1_000;
+const KEYS_PER_RANGE = 1_000;
 
 export function digestOf(key: Buffer, value: Uint8Array, lease: bigint): KeyDigest {
   // The key is copied, because it may be a slice of a large etcd response, which would otherwise stay in memory.
@@ -33,11 +32,14 @@ export function digestOf(key: Buffer, value: Uint8Array, lease: bigint): KeyDige
 }
 
 /** Divides a cluster's keys into ranges, and hashes each. The last range is open-ended, and is returned even if it has no keys. */
-export async function hashRanges(digests: AsyncIterable<KeyDigest>, keysARange = KEYS_A_RANGE): Promise<RangeHash[]> {
+export async function hashRanges(
+  digests: AsyncIterable<KeyDigest>,
+  keysPerRange = KEYS_PER_RANGE,
+): Promise<RangeHash[]> {
   const ranges: RangeHash[] = [];
   let currentDigests: KeyDigest[] = [];
   for await (const digest of digests) {
-    if (currentDigests.length === keysARange) {
+    if (currentDigests.length === keysPerRange) {
       ranges.push({ end: digest.key, hash: hashOf(currentDigests) });
       currentDigests = [];
     }
@@ -55,12 +57,14 @@ export async function* unequalRanges(
   digests: AsyncIterable<KeyDigest>,
   onReached: (end: Buffer | undefined, keys: number) => void = () => {},
 ): AsyncGenerator<UnequalRange, void, undefined> {
-  const foundMax = KEYS_A_RANGE * 10;
+  const foundMax = KEYS_PER_RANGE * 10;
   const remainingRanges = ranges.values();
   let { end, hash: expected } = remainingRanges.next().value!;
   let from: Buffer | undefined;
   let found: KeyDigest[] = [];
+  // Once a part of a range has been yielded, the rest cannot be checked against the range's hash, and counts as different.
   let isSplit = false;
+  // Ends the current range, and moves on to the next one. Returns the ended range if it differs.
   const finishRange = (): UnequalRange | undefined => {
     const unequal = isSplit || hashOf(found) !== expected ? { from, end, found } : undefined;
     onReached(end, found.length);
@@ -86,6 +90,7 @@ export async function* unequalRanges(
     }
     found.push(digest);
   }
+  // Finishes the current range, and all later ones, in which this cluster has no keys.
   for (let isLast = false; !isLast;) {
     isLast = end === undefined;
     const unequal = finishRange();

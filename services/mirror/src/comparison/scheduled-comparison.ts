@@ -33,13 +33,11 @@ import type { ComparedSource, ComparedState } from './compared-source.ts';
 import { digestOf, hashRanges, unequalRanges, type KeyDigest, type UnequalRange } from './range-hashes.ts';
 
 export interface ScheduledComparisonOptions {
-  /** Name of the mirror at the target. */
   name: string;
   mapping: KeyMapping;
   /** The client of the target cluster. */
   keys: EtcdKeys;
   source: ComparedSource;
-  /** Time from one comparison to the next. */
   periodMs: number;
   clock: Clock;
   logger: Logger;
@@ -75,7 +73,6 @@ type Totals = Pick<Compared, 'keys' | 'differences' | 'named'>;
  */
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;
-  /** Whether the reason for a postponed comparison was already logged. */
   #hasWarnedOfWait = false;
 
   constructor(options: ScheduledComparisonOptions) {
@@ -120,6 +117,7 @@ export class ScheduledComparison {
     return periodMs;
   }
 
+  /** Compares the whole range, if necessary in several passes at different revisions. Returns undefined if that is impossible now. */
   async #compare(): Promise<Compared | undefined> {
     const totals: Totals = { keys: 0, differences: 0, named: [] };
     let wasStuck = false;
@@ -130,6 +128,7 @@ export class ScheduledComparison {
       if (reached === 'end') {
         return { version: 1, atMs: this.#options.clock.now(), revision: pair.checkpoint.revision, ...totals };
       }
+      // Gives up after two passes in a row without progress.
       const isStuck = reached === from;
       if (isStuck && wasStuck) throw compactedTooSoon();
       wasStuck = isStuck;
@@ -142,7 +141,7 @@ export class ScheduledComparison {
    * written (`part`), after a write by another client (`changedKey`), or after a promotion.
    */
   async #findPair(): Promise<MatchingRevisions | undefined> {
-    const { keys, name, signal, source: states, clock } = this.#options;
+    const { keys, name, signal, source: comparedSource, clock } = this.#options;
     const target = new MirrorTarget(keys, { name, signal, deadlineMs: PAUSE_MS });
     const targetRevision = await target.load();
     const { checkpoint, requests } = target;
@@ -153,9 +152,10 @@ export class ScheduledComparison {
     const { revision, source } = checkpoint;
     const wanted = { kind: 'revision', revision, timeline: source.timeline } as const;
     const deadline = monotonicMs(clock) + STORED_WAIT_MS;
+    // Polls until the backups contain the checkpoint's revision.
     for (let pollMs = STORED_POLL_MS; ; pollMs = nextBackoffMs(pollMs, STORED_POLL_MS_MAX)) {
       try {
-        const point = await states.find(wanted, { signal });
+        const point = await comparedSource.find(wanted, { signal });
         if (point === undefined) return this.#warnOfWait(revision);
         return { checkpoint, targetRevision, point, leases, skips: skipsOn(source.timeline, requests) };
       } catch (error) {
@@ -189,10 +189,11 @@ export class ScheduledComparison {
       // Close the opened source data before the slow read of the target begins, because an opened backup can use gigabytes of disk space.
       await using moment = await open();
       const digests = this.#digestsOfSource(moment, { from, end: undefined }, pair);
-      return await hashRanges(firstOf(digests, source.keysAtOnce, (next) => void (resumeKey = next)));
+      return await hashRanges(takeAtMost(digests, source.keysAtOnce, (next) => void (resumeKey = next)));
     })();
     let reached: Buffer | undefined | 'end' = from;
     const onReached = (end: Buffer | undefined, keys: number): void => {
+      // The last range has no end. The comparison is then complete, unless the source's keys were cut off at `resumeKey`.
       reached = end ?? resumeKey ?? 'end';
       totals.keys += keys;
     };
@@ -200,8 +201,9 @@ export class ScheduledComparison {
     let moment: ComparedState | undefined;
     try {
       for await (const range of unequalRanges(hashes, this.#digestsOfTarget(from, resumeKey, pair), onReached)) {
+        // The source is opened again only if a range differs, to find the keys that differ.
         moment ??= opened.use(await open());
-        await this.#nameDifferences(
+        await this.#recordDifferences(
           moment,
           { ...range, from: range.from ?? from, end: range.end ?? resumeKey },
           { pair, found: totals },
@@ -213,7 +215,7 @@ export class ScheduledComparison {
     return reached;
   }
 
-  async #nameDifferences(
+  async #recordDifferences(
     moment: ComparedState,
     range: UnequalRange,
     { pair, found: totals }: { pair: MatchingRevisions; found: Totals },
@@ -231,6 +233,7 @@ export class ScheduledComparison {
   async #isSkipped(moment: ComparedState, key: Buffer, { skips, checkpoint }: MatchingRevisions): Promise<boolean> {
     if (skips.length === 0) return false;
     const { mapping } = this.#options;
+    // Only the newest version is needed, so the loop returns at once.
     for await (const { revision, sub, put } of moment.versions(mapping.toSource(key))) {
       const change = { sub, key, value: put === undefined ? undefined : Buffer.from(put.value), lease: 0n };
       const { changes } = withoutSkipped({ revision, changes: [change], observedMs: 0 }, { skips, mapping });
@@ -277,14 +280,15 @@ export class ScheduledComparison {
   }
 }
 
-async function* firstOf(
+/** Yields at most `count` digests. If more remain, `onRest` receives the key of the next one. */
+async function* takeAtMost(
   digests: AsyncIterable<KeyDigest>,
   count = Infinity,
   onRest: (next: Buffer) => void,
 ): AsyncGenerator<KeyDigest, void, undefined> {
-  let left = count;
+  let remaining = count;
   for await (const digest of digests) {
-    if (left-- === 0) return onRest(digest.key);
+    if (remaining-- === 0) return onRest(digest.key);
     yield digest;
   }
 }

@@ -30,7 +30,6 @@ const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
 /**
  * Parses `live`, `latest`, a revision, a revision in a timeline (`184467@2` is in timeline 2), or a time. Any other text is taken as the
  * name of a pin.
- * @throws TimeError
  */
 export function parseMomentWord(typed: string, context: TimeContext): MomentWord {
   const word = typed.normalize('NFKC').trim();
@@ -63,7 +62,6 @@ function isName(word: string): boolean {
 /**
  * Parses the name of a new pin. It rejects a name that would also parse as a point in time, such as a date or a revision. Creating a pin
  * therefore never changes the meaning of an existing command line.
- * @throws ValueError
  */
 export function parsePinName(typed: string): string {
   const name = typed.normalize('NFKC').trim();

@@ -27,7 +27,6 @@ export interface TimeContext {
 
 export interface TypedTime {
   timeMs: number;
-  /** The zone that the text was read in. */
   zone: Zone;
   /** Whether the text has a year and a time zone, so that its meaning does not depend on where or when it is parsed. */
   isAbsolute: boolean;

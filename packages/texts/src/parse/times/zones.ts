@@ -8,7 +8,6 @@ export const DAY_MS = 24 * HOUR_MS;
 export interface Zone {
   /** The IANA name; absent for a fixed offset. */
   name(): string | undefined;
-  /** Returns the zone's offset from UTC at an instant. */
   offsetMs(atMs: number): number;
 }
 
