@@ -185,10 +185,7 @@ export class RepositoryFollower {
     }
   }
 
-  /**
-   * Finds the earliest pending change that the user asked to skip, up to the given revision. If there is one, returns the source's state
-   * just before that change.
-   */
+  /** Returns the source's state just before the earliest pending skip up to the given revision, if there is such a skip. */
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, requests } = this.#target;
     if (checkpoint === undefined) return undefined;

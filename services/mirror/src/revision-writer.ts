@@ -57,10 +57,7 @@ export class RevisionWriter {
     return this.#options.target.checkpoint!.revision;
   }
 
-  /**
-   * Queues revisions.
-   * @param arrivedMs The current monotonic time, if the revisions come from a live feed.
-   */
+  /** Queues revisions. `arrivedMs` is the current monotonic time, if the revisions come from a live feed. */
   add(revisions: readonly SourceRevision[], arrivedMs?: number): void {
     if (revisions.length === 0) return;
     for (const original of revisions) {
@@ -89,10 +86,7 @@ export class RevisionWriter {
     }
   }
 
-  /**
-   * Writes one transaction, or returns `idle` if there is nothing to write. With `isLast`, the checkpoint also advances over revisions that
-   * change no mirrored key.
-   */
+  /** Writes one transaction, or returns `idle`. With `isLast`, the checkpoint also passes revisions that change no mirrored key. */
   async step({ isLast = false } = {}): Promise<'done' | 'idle' | 'changed'> {
     const { target, leases, clock, ttlOf, onPlanned, onWritten } = this.#options;
     // Before writing, replace the leases whose TTL has changed. Once the checkpoint has advanced, the event with the new TTL is never read

@@ -27,10 +27,7 @@ export class SourceSurvey {
     this.#checksEncryption = !mapping.prefix.equals(mapping.toPrefix);
   }
 
-  /**
-   * Checks the keys of the source before the initial copy writes anything.
-   * @throws EtcdOpsError USAGE if the user gave a wildcard pattern instead of a literal prefix.
-   */
+  /** Checks the source's keys before the initial copy writes anything. Throws USAGE if the prefix is a wildcard pattern. */
   async beforeFirstCopy(state: Pick<ReadableState, 'range'>): Promise<void> {
     const { prefix } = this.#mapping;
     let keysSeen = 0;

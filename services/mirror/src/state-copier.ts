@@ -93,8 +93,9 @@ export class StateCopier {
     await beforeBegin(readable);
     const baseField = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
     // Mark the target as being copied. `advance` without writes stores only the checkpoint.
-    if ((await target.advance([], { ...newCheckpoint, ...baseField, copying: true })) !== 'done')
+    if ((await target.advance([], { ...newCheckpoint, ...baseField, copying: true })) !== 'done') {
       throw new RequestsChanged();
+    }
     onBegun();
     if (canProbeSource) await this.#refuseSelfMirror(readable, previous);
     else if (isAtOtherState) await this.#renewTtls(readable);
@@ -154,10 +155,7 @@ export class StateCopier {
     return checkpoint.source.timeline !== timeline || checkpoint.revision !== revision;
   }
 
-  /**
-   * Reloads the lease TTLs from the state that is being copied. A copy skips the intermediate changes, in which the source may have reused
-   * a lease id with a different TTL.
-   */
+  /** Reloads the lease TTLs from the copied state. In the changes that a copy skips, a lease id may have got a different TTL. */
   async #renewTtls(readable: ReadableState): Promise<void> {
     const { leases, target } = this.#options;
     for (const sourceLease of leases.sources) {
@@ -167,10 +165,7 @@ export class StateCopier {
     if ((await leases.moveRegranted(target)) === 'changed') throw new RequestsChanged();
   }
 
-  /**
-   * Returns whether the mirror can read its checkpoint key from the running source. That read shows for certain whether source and target
-   * are the same cluster.
-   */
+  /** Returns whether the checkpoint key can be read from the running source, which shows for certain whether it is the target. */
   async #canProbeSource({ isLive }: SourceState, readable: ReadableState): Promise<boolean> {
     if (isLive !== true) return false;
     const key = checkpointKey(this.#options.name);
@@ -178,10 +173,7 @@ export class StateCopier {
     return (await unlessDenied(async () => [await readable.get(key)])) !== undefined;
   }
 
-  /**
-   * Rejects a copy of a cluster into its own mirrored range. Source and target are the same cluster if the source has the checkpoint that
-   * was just written to the target.
-   */
+  /** Rejects a copy of a cluster onto itself, which shows when the source has the checkpoint that was just written to the target. */
   async #refuseSelfMirror(readable: ReadableState, previous: Checkpoint | undefined): Promise<void> {
     const { name, keys, target, mapping, signal } = this.#options;
     if (!mapping.overlapsItself) return;

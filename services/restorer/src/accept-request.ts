@@ -17,10 +17,7 @@ import { EtcdOpsError, retry } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { scopeOfRequest } from './restore-request.ts';
 
-/**
- * Retry settings for a NATS leader election, during which NATS does not respond. This service retries, so that the client does not have to
- * repeat its request.
- */
+/** Retry settings that outlast a NATS leader election, so that the client does not have to repeat its request. */
 export const ELECTION_RETRY = { deadlineMs: 6_000, delayMsMax: 500 };
 
 /** Handles `etcdops.snapshot`, which queues either a full snapshot or a delta of all events captured so far. */

@@ -23,10 +23,7 @@ import { recordRefusal, RestoreRecord } from './restore-record.ts';
 import { warnOfRunningCluster } from './running-cluster.ts';
 import { findSharedTargets } from './shared-targets.ts';
 
-/**
- * Maximum time to wait for a result. The restorer's NATS permissions (`allow_responses`) allow a reply for five minutes, and NATS drops
- * later replies.
- */
+/** The longest wait for a result. NATS drops a reply after five minutes, the limit in the restorer's permissions (`allow_responses`). */
 const WAIT_MS_MAX = 270_000;
 /** Extra time in the reply timeout. It is used to queue the task, or to read the job's state once more before replying. */
 const REPLY_MARGIN_MS = 20_000;
@@ -109,8 +106,9 @@ export async function acceptRestore(
   logger.info('restore-requested', { cluster, taskId: id, to, dataDirs });
   const accepted = { ...task, time: request.time };
   if (refusal !== undefined) return buildReply(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
-  if (request.wait === true)
+  if (request.wait === true) {
     return await replyWith(accepted, await waitForJob(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
+  }
   const sharedTargetWarnings = await findSharedTargets(task, context);
   // A task that would fail on this host fails quickly, so a short wait lets the first reply report that.
   const job = mayFail === true ? await waitForJob(id, stretched(QUICK_REPLY_MS_MAX)) : ({ state: 'waiting' } as const);
@@ -162,10 +160,7 @@ async function preflightAfterFirstFull(
 
 type JobState = Pick<JobAnswer, 'state' | 'host' | 'summary' | 'failure'>;
 
-/**
- * Waits until the job ends, and returns the job. After a timeout or at shutdown, the unfinished job is returned, because the client needs
- * the job's id to keep polling.
- */
+/** Waits until the job ends. After a timeout or at shutdown, it returns the unfinished job, whose id the client needs to keep polling. */
 export async function awaitEnd(
   read: () => Promise<JobState>,
   { clock, untilMs, signal }: { clock: Clock; untilMs: number; signal: AbortSignal },

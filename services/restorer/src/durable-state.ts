@@ -33,10 +33,7 @@ function capturedAt({ deltaKey = '', updatedAt }: Position): string {
   return observedMs > 0 && observedMs < Date.parse(updatedAt) ? new Date(observedMs).toISOString() : updatedAt;
 }
 
-/**
- * Derives the newest uploaded state from the last full snapshot. A snapshot contains every change before its start time, which is part of
- * its object key.
- */
+/** Derives the uploaded state from the last full snapshot. That has every change before its start time, which is in its object key. */
 function stateOfFull(done: LastDone | undefined): DurableState | undefined {
   const { key, timeline, revision } = readSummary('full', done?.summary);
   if (done?.ok !== true || timeline === undefined || revision === undefined) return undefined;

@@ -45,8 +45,9 @@ export class FailedMerges {
     const clusterBackoffs = this.#backoffs[kind].get(job.cluster) ?? new Map<string, Backoff>();
     this.#backoffs[kind].set(job.cluster, clusterBackoffs);
     const nowMs = monotonicMs(this.#clock);
-    for (const [oldName, { untilMs }] of clusterBackoffs)
+    for (const [oldName, { untilMs }] of clusterBackoffs) {
       if (untilMs + FORGOTTEN_AFTER_MS < nowMs) clusterBackoffs.delete(oldName);
+    }
     const failures = (clusterBackoffs.get(name)?.failures ?? 0) + 1;
     clusterBackoffs.set(name, {
       failures,

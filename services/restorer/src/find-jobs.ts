@@ -49,10 +49,7 @@ export async function findJob(
   return { ...chosen, ...(others.length > 0 && { others }) };
 }
 
-/**
- * Describes the newest restore of the past hour, ignoring failed restores. The user may not know about that restore, because the client may
- * have timed out before the reply arrived.
- */
+/** Describes the newest restore of the past hour that has not failed. After a client's timeout, the user may not know about it. */
 export async function describeEarlierRestore(
   cluster: unknown,
   ownId: unknown,

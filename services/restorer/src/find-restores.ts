@@ -28,10 +28,7 @@ export interface FoundRestore {
   expiresAt: Date | undefined;
 }
 
-/**
- * Finds finished restores by the receipt file that each restore writes. It skips directories on which an etcd is running, and does not
- * follow symbolic links.
- */
+/** Finds finished restores by their receipt files. It skips directories on which an etcd is running, and follows no symbolic links. */
 export async function* findRestores(roots: readonly string[]): AsyncGenerator<FoundRestore> {
   const directories = new Set(roots);
   // The loop also visits the directories that it adds to the set.
@@ -69,8 +66,9 @@ async function readRestore(folder: string): Promise<FoundRestore | undefined> {
   const parts = (await containsOnly(path, ownNames)) ? [path] : ownNames.map((name) => join(path, name));
   // The generated settings for starting etcd are in a sibling folder, `start/<name>`.
   const startFolder = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
-  if (startFolder !== undefined && (await containsOnly(startFolder.directory, startFolder.files)))
+  if (startFolder !== undefined && (await containsOnly(startFolder.directory, startFolder.files))) {
     parts.push(startFolder.directory);
+  }
   return {
     path,
     parts,

@@ -27,10 +27,7 @@ export interface MergeTaskOptions {
   spec: ClusterSpec;
   store: ObjectStore;
   scratchDir: string;
-  /**
-   * The private keys for decryption. Merging encrypted deltas needs both these keys and the `recipients`, because the deltas are decrypted,
-   * joined and encrypted again.
-   */
+  /** The private keys. Merging encrypted deltas needs these and the `recipients`, because it decrypts and encrypts them again. */
   identities?: Identities | undefined;
   recipients?: Recipients | undefined;
   logger: Logger;

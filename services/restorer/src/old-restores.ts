@@ -10,10 +10,7 @@ import { withPinnedTargets } from './pinned-targets.ts';
 import { restorerShell, type RestorerSettings } from './settings.ts';
 import { DEFAULT_FOLDER } from './sweep-restores.ts';
 
-/**
- * A redirection that closes the standard input of a suggested command. If several commands are piped into a shell, `docker compose exec`
- * would otherwise consume the later commands.
- */
+/** Closes the input of a suggested command. In commands that are piped into a shell, `docker compose exec` would consume the later ones. */
 const NO_INPUT = '</dev/null';
 const OLD_AFTER_MS = 24 * 3_600_000;
 const LISTED_MAX = 100;
@@ -43,10 +40,7 @@ export async function listOldRestores(
   return { oldRestores: { host: hostname(), count: old.length, bytes, largest } };
 }
 
-/**
- * Periodically deletes restored files that have expired. Each restore writes a receipt file, which holds the expiry time. If
- * `restoreExpiryHours` is 0, nothing is deleted.
- */
+/** Periodically deletes restores whose receipt has an expiry time in the past. If `restoreExpiryHours` is 0, nothing is deleted. */
 export function expireRestores({ logger, clock }: ServiceContext, settings: RestorerSettings): Disposable {
   const stop = new AbortController();
   if (settings.restoreExpiryHours > 0) {

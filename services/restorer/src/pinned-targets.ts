@@ -4,10 +4,7 @@ import { join, relative, sep } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { assertBelowRoots, refused, type PathBelowRoot } from './restore-roots.ts';
 
-/**
- * The directory in which Linux lists a process's open file descriptors. A path through it always refers to the opened directory, even if
- * that directory's name is later given to something else.
- */
+/** Linux's directory of open file descriptors. A path through it refers to the opened directory, even if its name is given to another. */
 const PROC_FD_DIR = '/proc/self/fd';
 const OPEN_DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
@@ -17,10 +14,7 @@ export interface Target {
   walDir?: string;
 }
 
-/**
- * The real paths that restores in this process are writing to. Paths such as `/proc/self/fd/17` are not used here, because two different
- * descriptors may refer to the same directory.
- */
+/** The paths that restores in this process are writing to. They are real paths, because two descriptors may refer to one directory. */
 const inUse = new Set<string>();
 
 /**

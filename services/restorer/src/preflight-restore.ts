@@ -6,10 +6,7 @@ import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-re
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
 
-/**
- * The time limit for planning a restore before it is queued. `nats req` waits 5 s by default, and the caller must get its job id even if
- * the store is slow.
- */
+/** The time limit for planning. `nats req` waits 5 s by default, and the caller must get its job id even if the store is slow. */
 const PLAN_MS_MAX = 2_000;
 /**
  * The longer time limit for a request that takes its member list from the backups. No task can be built without that list, so the plan must
@@ -17,16 +14,10 @@ const PLAN_MS_MAX = 2_000;
  */
 export const MEMBERS_MS_MAX = 60_000;
 
-/**
- * Limits how many restores are estimated at the same time. Each estimate may cache 32 MiB of deltas, and after the loss of a site, all
- * clusters are restored at once.
- */
+/** Limits concurrent estimates. Each may cache 32 MiB of deltas, and after the loss of a site, all clusters are restored at once. */
 const FORECAST_SLOTS = new Semaphore(2);
 
-/**
- * Errors that result from the request and the backups, and so occur on every host. Other errors may be due to this host's disks, keys or
- * credentials.
- */
+/** Errors that result from the request and the backups. Other errors may be due to this host's disks, keys or credentials. */
 const ERRORS_ON_EVERY_HOST: readonly ErrorCode[] = [
   'USAGE',
   'MEMBER_ALONE',

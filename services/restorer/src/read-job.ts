@@ -129,10 +129,7 @@ function waitingForWorker(since: string): NonNullable<JobAnswer['waitingFor']> {
   return { reason: 'worker', message: 'No worker has reported progress on this job yet.', since };
 }
 
-/**
- * Returns whether a request with a client-chosen id is already queued or finished. A request that was refused before its task was queued
- * does not count, so the client may send it again.
- */
+/** Returns whether a request with a client-chosen id is queued or finished. A refused one is neither, so it may be sent again. */
 export async function isAccepted(
   { id }: { id?: string },
   context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,

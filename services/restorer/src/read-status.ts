@@ -39,10 +39,7 @@ import { failuresOfReplicas } from './verify-replicas.ts';
 type ClusterStatus = StatusAnswer['clusters'][number];
 type LastDoneByKind = readonly (readonly [string, LastDone | undefined])[];
 
-/**
- * The task kinds whose failed attempts the status shows. A cluster has at most one queued task of each of these kinds. The record of a
- * task's attempts can therefore be found without the task's id.
- */
+/** The task kinds whose failed attempts are shown. A cluster has at most one queued task of each, so no id is needed to find its record. */
 const KINDS_WITH_ATTEMPTS: readonly TaskKind[] = ['full', 'delta', 'gc', 'merge', 'defrag'];
 const UNSCHEDULED_FAILURE_MS = 3_600_000;
 
@@ -106,10 +103,7 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
   return statuses;
 }
 
-/**
- * Reads one cluster's status. `owner` is the watcher service instance that captures the cluster's changes, and `position` is the last
- * uploaded revision.
- */
+/** Reads one cluster's status. `owner` is the watcher that captures the cluster, and `position` is the last uploaded revision. */
 async function readClusterStatus({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
   const cluster = spec.name;
   const [owner, position, events, last, attempted, watch] = await Promise.all([

@@ -52,10 +52,7 @@ export interface TaskPlan {
 /** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
 const formatAsFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
 
-/**
- * Returns the note about clients whose watches are outdated after the restore. The note is a separate field, as in the JSON output of
- * `etcd-ops restore`.
- */
+/** Returns the note about outdated watches after the restore. It is a separate field, as in the JSON output of `etcd-ops restore`. */
 export function describeWatches(planned: PlannedRestore): { staleWatches?: string } {
   const warning = staleWatchesWarning(planned, formatAsFields);
   return warning === undefined ? {} : { staleWatches: warning.text };
@@ -120,10 +117,7 @@ export async function planTask(
   };
 }
 
-/**
- * Refuses a task whose target files or directories already hold data. This check does not access the store.
- * @throws EtcdOpsError TARGET_OCCUPIED
- */
+/** Throws TARGET_OCCUPIED if a task's target files or directories already hold data. This check does not access the store. */
 export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
   if (task.snapshotFile === true) {
     const path = join(task.dataDirs[0]!.dataDir, SNAPSHOT_NAME);
@@ -136,10 +130,7 @@ export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
   if (task.startFiles !== undefined) refuseTakenStartFiles(task.startFiles, toMemberPlan(task));
 }
 
-/**
- * Checks the target paths of a task.
- * @throws EtcdOpsError TARGET_REFUSED for a target outside the restore roots; USAGE if the start files would be inside a data directory.
- */
+/** Throws TARGET_REFUSED for a target outside the restore roots, and USAGE if the start files would be inside a data directory. */
 export async function assertTargetsAllowed(task: RestoreTask, roots: readonly string[]): Promise<void> {
   const dataPaths = task.dataDirs.flatMap(({ dataDir, walDir }) =>
     walDir === undefined ? [dataDir] : [dataDir, walDir],

@@ -34,10 +34,7 @@ type Moment = Pick<
   | 'allowOlder'
 >;
 
-/**
- * Returns the point in time that a request wants to restore. The default is the newest state.
- * @throws EtcdOpsError USAGE if the request specifies more than one point in time.
- */
+/** Returns the point in time of a request, by default the newest state. Throws USAGE if the request specifies more than one. */
 export function targetOfRequest(request: Moment): RestoreTarget {
   const { revision, timeline } = resolveRevisionField(request);
   const { time, snapshot, beforeDelete, beforeDeleteNamespace: namespace, prefix, allowOlder } = request;
@@ -95,10 +92,7 @@ function resolveRevisionField({ revision, timeline }: Moment): Record<'revision'
   });
 }
 
-/**
- * Returns which backups a `verify` request covers.
- * @throws EtcdOpsError USAGE if the request specifies more than one scope.
- */
+/** Returns which backups a `verify` request covers. Throws USAGE if the request specifies more than one scope. */
 export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequest): VerifyTask['scope'] {
   if ([revision, snapshot, all].filter((value) => value !== undefined).length > 1) {
     throw usage({

@@ -55,10 +55,7 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
   );
 }
 
-/**
- * Moves a task's default target directory below one of this worker's restore roots. The instance that accepted the request could not do
- * that, because it does not know this worker's roots.
- */
+/** Moves a task's default directory below a restore root of this worker, which the instance that accepted the request did not know. */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;
   const [ownRoot] = roots;

@@ -28,10 +28,7 @@ import {
   type TaskPlan,
 } from './restore-plan.ts';
 
-/**
- * The schema of the members' start files, as saved in a restore's receipt file. Other users may be able to edit the receipt, so the file
- * names in it must not allow path traversal.
- */
+/** The start files in a restore's receipt. Other users may be able to edit the receipt, so its file names must not allow path traversal. */
 const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 
 /** The result in a restore receipt: a summary, which another version may have written, and the contents of the start files. */

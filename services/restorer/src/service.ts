@@ -85,10 +85,7 @@ function createBootTest({ proofEtcd, proofCommand }: RestorerSettings): Rehearsa
 /** A past state of etcd that was rebuilt for reading is deleted from the cache if it has not been read for this long. */
 const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
-/**
- * Creates the restorer service. It answers requests over NATS, restores into directories below its restore roots, verifies repositories and
- * merges deltas.
- */
+/** Creates the restorer, which answers NATS requests, restores below its restore roots, verifies repositories and merges deltas. */
 export function createRestorerService(context: ServiceContext, settings: RestorerSettings): Service {
   const check = (spec: ClusterSpec): Promise<boolean> => checkIdentities(spec, context, settings);
   // `withPeers` leaves work to another machine if this one is missing a certificate or a key.

@@ -1,9 +1,6 @@
 import { WAIT_RECORD_MS, type Attempt, type StandingFailure } from '@etcd-ops/bus';
 
-/**
- * The age after which the record of a waiting task is ignored. Workers of etcd-ops 0.5 do not delete such records. The limit is generous,
- * to allow for clock skew.
- */
+/** An older record of a waiting task is ignored, because workers of 0.5 do not delete such records. The limit allows for clock skew. */
 const WAIT_RECORD_AGE_MS_MAX = 10 * WAIT_RECORD_MS;
 
 /** Returns the current failure of a task that is being retried or waits for its store, for status reports. */

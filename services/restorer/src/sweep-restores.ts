@@ -13,10 +13,7 @@ import { withPinnedTargets } from './pinned-targets.ts';
 import { isPending, readJob } from './read-job.ts';
 import type { RestorerSettings } from './settings.ts';
 
-/**
- * The interval between checks of the restore queue. When a worker is killed, its task stays queued for 30 s by default, so at least one
- * check sees that task.
- */
+/** The interval between checks of the queue. A killed worker's task stays queued for 30 s by default, so at least one check sees it. */
 const IDLE_PAUSE_MS = 15_000;
 const BUSY_PAUSE_MS = 2_000;
 const QUEUED_MAX = 64;

@@ -5,16 +5,10 @@ import { retryTimeOf } from './decisions.ts';
 import type { RecurringJob } from './recurring-jobs.ts';
 import { createJitter } from './kind-ticks.ts';
 
-/**
- * How often a recurring job is checked while it is behind schedule. The interval grows with the number of clusters, because an outage puts
- * the jobs of all clusters behind at once.
- */
+/** How often a job is checked while it is behind. The interval grows with the fleet, because an outage puts all clusters behind at once. */
 const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
 
-/**
- * Catches up on the missed and failed tasks of one cluster. The cluster's recurring jobs share one timer, because a fleet has thousands of
- * jobs.
- */
+/** Catches up on one cluster's missed and failed tasks. Its recurring jobs share one timer, because a fleet has thousands of jobs. */
 export class CatchUpLoop {
   readonly #options: ClusterScheduleOptions;
   readonly #catchUps: CatchUp[] = [];
@@ -52,10 +46,7 @@ class CatchUp {
   #ownDisruptions = 0;
   /** The count of disruptions when the job was last found up to date. It is undefined at first, which forces one check. */
   #reconciledDisruptions: number | undefined;
-  /**
-   * The job's consecutive failures, from which the backoff is computed. A restart or a change of the cluster's spec resets the count,
-   * because either may have fixed the cause.
-   */
+  /** The consecutive failures, for the backoff. A restart or a changed spec resets the count, because either may have fixed the cause. */
   #failures: { count: number; lastId: string } | undefined;
 
   constructor(job: RecurringJob, options: ClusterScheduleOptions) {

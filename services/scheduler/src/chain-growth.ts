@@ -31,10 +31,7 @@ export interface Growth {
   revision: number;
   /** The uncompressed sizes of the newest chain. They determine how long a restore takes. */
   plain: ChainGrowth;
-  /**
-   * The sizes of the backups in the store, counted from the newest regular full snapshot. An interim full snapshot, which only speeds up
-   * restores, does not restart this count.
-   */
+  /** The sizes in the store, counted from the newest regular full snapshot. An interim snapshot does not restart this count. */
   stored: ChainGrowth;
   /** True if the restorer service was asked to merge these backups into an interim full snapshot, but did not create one. */
   isMergeRefused: boolean;

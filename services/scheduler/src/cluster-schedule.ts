@@ -76,10 +76,7 @@ async function serveTick(job: RecurringJob, tickMs: number, options: ClusterSche
   return outcome === 'accepted' || outcome === 'duplicate';
 }
 
-/**
- * Polls the cluster's event stream in NATS, and requests a delta when the period is over or the stream has grown too large. The delta
- * stores the events up to the stream sequence `cutSequence`.
- */
+/** Polls the event stream, and requests a delta up to `cutSequence` when the period is over or the stream has grown too large. */
 async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOptions): Promise<void> {
   const { spec, settings, port, dispatcher, gauges, clock, signal, logger } = options;
   const { deltaPeriodMs, deltaBytesMax } = spec.snapshots;

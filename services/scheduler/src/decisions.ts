@@ -41,10 +41,7 @@ export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: num
   return growth.deltaBytes >= Math.max(limits.deltaBytesMin, growth.fullBytes * limits.deltaRatio);
 }
 
-/**
- * Returns whether a new full snapshot differs from the previous full snapshot plus its deltas. Another full snapshot is then needed, to
- * show whether the new snapshot or the deltas are wrong.
- */
+/** Returns whether a new full snapshot differs from the chain before it. Another snapshot must then show which of the two is wrong. */
 export function needsTiebreaker(result: TaskResult): boolean {
   // A snapshot with the cause `proof` is itself a tiebreaker, and must not trigger another one.
   return result.cause !== 'proof' && readSuccess('full', result).edge?.verdict === 'failed';
@@ -53,10 +50,7 @@ export function needsTiebreaker(result: TaskResult): boolean {
 const RETRY_PAUSE_MS_FIRST = 30_000;
 const OUTAGE_PAUSE_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 3_600_000;
-/**
- * The errors that make a task fail at its very first request, so that a retry is cheap. Any other error might come after a whole snapshot
- * has been transferred.
- */
+/** These errors fail a task at its first request, so a retry is cheap. Any other might come after a whole snapshot was transferred. */
 const OUTAGE_CODES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'ETCD_UNREACHABLE',
   'ETCD_TIMEOUT',

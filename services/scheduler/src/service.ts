@@ -23,10 +23,7 @@ import { TickDispatcher } from './tick-dispatcher.ts';
 const SERVICE_NAME = 'scheduler';
 const CHAIN_DISPATCH_DEADLINE_MS = 60_000;
 
-/**
- * Creates the scheduler, which requests tasks when they are due. Any number of schedulers may run, and each scheduled task is still queued
- * only once.
- */
+/** Creates the scheduler, which requests tasks when they are due. However many schedulers run, each task is queued only once. */
 export function createSchedulerService(
   context: ServiceContext,
   settings: SchedulerSettings = schedulerSettings.parse({}),

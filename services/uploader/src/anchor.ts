@@ -7,10 +7,7 @@ export interface HistoryAnchor {
   timeline: number;
   /** The last captured revision, which the full snapshot must contain. */
   revision: Revision;
-  /**
-   * The RevisionDigest of the rows in `revision`, or null if it is unknown. A digest that was read from an encrypted backup is in its
-   * sealed form.
-   */
+  /** The RevisionDigest of the rows in `revision`, or null if it is unknown. One from an encrypted backup is sealed. */
   digest: string | null;
   clusterId: bigint | undefined;
 }

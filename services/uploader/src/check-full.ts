@@ -17,10 +17,7 @@ export interface FullCheckOptions {
   /** Checksums of the bytes that etcd sent. If they are given, the file on disk is also verified against them. */
   runs: RunChecksums | undefined;
   cluster: string;
-  /**
-   * The last revision that was backed up, with a digest of that revision's changes. If the snapshot has different changes at that revision,
-   * its history has diverged from the backups.
-   */
+  /** The last backed-up revision and its digest. If the snapshot has different changes at that revision, its history has diverged. */
   anchor: HistoryAnchor | undefined;
   /** The revision that a linearizable read on the same member returned just before the snapshot. */
   headRevision: Revision;

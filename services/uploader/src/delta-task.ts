@@ -49,10 +49,7 @@ export function flushTask(cluster: string, cutSequence: number, clock: Clock): D
   return { version: 1, id: randomUUID(), kind: 'delta', cause: 'flush', pool: 'any', cluster, cutSequence, createdAt };
 }
 
-/**
- * If a delta task has waited in the queue for a long time, extends it to cover the whole event stream. A fleet then uploads its backlog
- * with one task per cluster.
- */
+/** Extends a task that has waited long to the whole event stream. A fleet then uploads its backlog with one task per cluster. */
 export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOptions): Promise<DeltaTask> {
   if (clock.now() - Date.parse(task.createdAt) < LATE_MS) {
     return task;
@@ -206,10 +203,7 @@ async function recoverPosition(
   return recovered;
 }
 
-/**
- * Thrown if another uploader uploads and trims events while this task is reading them. This task must then not upload the remaining events
- * as a separate object.
- */
+/** Thrown if another uploader trims events that this task is reading. The task must then not upload the rest as a separate object. */
 class TrimmedMeanwhile extends Error {}
 
 async function* throwIfTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => boolean): AsyncGenerator<EventRead> {

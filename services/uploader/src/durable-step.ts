@@ -25,10 +25,7 @@ export interface DurableStep {
   storedBytes: number;
 }
 
-/**
- * Uploads one step of `cutDeltas` to the repository: a delta, lease records, or the start of a history.
- * @throws EtcdOpsError STORE_EXISTS if an existing object conflicts with the step; STORE_..., CANCELLED.
- */
+/** Uploads one step of `cutDeltas`: a delta, lease records or a start. Throws STORE_EXISTS if an existing object conflicts with it. */
 export async function makeDurable(step: CutStep, cluster: string, options: StepOptions): Promise<DurableStep> {
   if (step.kind === 'delta') return await storeDelta(step, cluster, options);
   if (step.kind === 'leases') {

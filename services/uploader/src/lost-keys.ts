@@ -24,10 +24,7 @@ export type FullBefore = Partial<z.infer<ReturnType<typeof fullBeforeSchema>>>;
 /** Signs of data loss in a new full snapshot, which are reported in the summary of its task. */
 export type FoundLoss = Pick<TaskSummary<'full'>, 'lostKeys' | 'otherCluster'>;
 
-/**
- * Returns the information recorded with the newest full snapshot. It comes from the last task, or from the repository if that task failed
- * or ran on an older version of etcd-ops.
- */
+/** Describes the newest full snapshot from the last task, or from the repository if that task failed or ran on an older version. */
 export async function readFullBefore(
   store: ObjectStore,
   cluster: string,

@@ -45,8 +45,9 @@ export async function positionFromRepository({
     firstEvent === undefined ||
     streamStartRevision > head.revision ||
     (streamStartRevision > 0 && firstEvent.timeline !== head.timeline)
-  )
+  ) {
     return atHead;
+  }
   // The stream begins after the last delta, so continue from where the stream begins. Otherwise, continue from the last delta.
   if (streamStartRevision > (newestDelta?.last ?? 0)) return { ...atHead, revision: streamStartRevision, digest: null };
   return newestDelta === undefined ? undefined : await positionAfterDelta(newestDelta, { store, head, signal });

@@ -38,10 +38,7 @@ export interface UploaderOptions extends UploaderSettings {
   identities?: (cluster: string) => Promise<Identities | undefined>;
 }
 
-/**
- * Creates the uploader service, which uploads full snapshots and deltas. It is stateless, so any number of replicas can run, and a crash at
- * any time is harmless.
- */
+/** Creates the uploader, for full snapshots and deltas. It is stateless, so any number of replicas can run, and a crash is harmless. */
 export function createUploaderService(context: ServiceContext, settings: UploaderOptions): Service {
   // `withPeers` leaves a cluster to another machine if this one is missing a certificate or a key for it.
   const needs = { service: 'uploader', etcd: 'maintenanceAuth', stores: 'first', encrypts: true } as const;

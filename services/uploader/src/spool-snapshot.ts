@@ -89,10 +89,7 @@ async function copyAndHash(
   return { path, bytes, sha256: fileHash.digest('hex'), runs: runChecksums.finish(), beganMs };
 }
 
-/**
- * Hashes all data except the last 32 bytes received so far, and returns those 32 bytes. At the end of the stream, they are the checksum
- * that etcd appended.
- */
+/** Hashes all data except the last 32 bytes so far, and returns those. At the end of the stream, they are etcd's checksum. */
 function hashBehind(contentHash: Hash, tail: Buffer, blob: Buffer): Buffer {
   const hashableBytes = tail.length + blob.length - TRAILER_BYTES;
   if (hashableBytes <= 0) return Buffer.concat([tail, blob]);

@@ -19,10 +19,7 @@ import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { Spool } from './spool.ts';
 import { takeSnapshot, type SnapshotSource, type TakeSnapshotOptions } from './take-snapshot.ts';
 
-/**
- * A compressed copy is written to the spool only if it is at most this fraction of the snapshot's size. Other snapshots are compressed
- * during the upload.
- */
+/** A compressed copy is spooled only up to this fraction of the snapshot's size. Other snapshots are compressed during the upload. */
 const PACKED_SHARE_MAX = 0.25;
 
 export interface SpoolFullOptions extends TakeSnapshotOptions {
@@ -132,10 +129,7 @@ export async function uploadFull(key: string, full: SpooledFull, options: SpoolF
   return full.uploaded;
 }
 
-/**
- * Returns whether the store is a directory on the spool's disk, so that a file can be moved into it by renaming. A directory that does not
- * exist yet is assumed to be on that disk.
- */
+/** Returns whether the store is on the spool's disk, so that a file can be renamed into it. A missing directory is assumed to be there. */
 async function isStoreOnSpoolDisk({ spec, store, spool }: SpoolFullOptions): Promise<boolean> {
   if (store.localPath === undefined) return false;
   const folder = await stat(spec.store.bucket).catch(() => undefined);

@@ -34,15 +34,9 @@ import { OpeningSlots } from './session/opening-slots.ts';
 import { contendForOwnership, type OwnerKey } from './fleet/ownership.ts';
 import { spreadOf } from './fleet/spread.ts';
 
-/**
- * The delay after releasing one cluster and before releasing the next. It lets another watcher acquire the released cluster before each
- * watcher's share of the clusters is recalculated.
- */
+/** The pause between releasing two clusters. It lets another watcher acquire the first before the shares are recalculated. */
 const YIELD_PAUSE_MS = 2_000;
-/**
- * The time after which a watcher acquires an unowned cluster even if it already owns its share of the clusters. It is longer than the time
- * needed to detect a dead watcher.
- */
+/** After this time, a watcher acquires an unowned cluster even beyond its share. It is longer than detecting a dead watcher takes. */
 const UNOWNED_MS_MAX = 8_000;
 /** Maximum number of captures that may start at the same time, and the longest time for which a slow start may delay the next capture. */
 const OPENING_MAX = 24;
@@ -54,10 +48,7 @@ const OPENING_MS_MAX = 1_000;
 const RENEWAL_PACE_MS = 1_000;
 /** Minimum interval between low-priority jobs, which can wait until all captures have started. */
 const LOW_PRIORITY_PACE_MS = 250;
-/**
- * The minimum interval between two checks for changed etcd users, across all clusters of a watcher. With 333 clusters, each cluster is
- * checked every 7 s.
- */
+/** The minimum interval between two checks for changed etcd users, across all clusters. Each of 333 clusters is checked every 7 s. */
 const AUTH_PACE_MS = 20;
 /** Minimum interval between two routine queries of a cluster's revision or members. A thousand clusters need one query every 11 ms. */
 const POLL_PACE_MS = 8;

@@ -21,18 +21,12 @@ import { backupStatus } from './backup-status.ts';
 import { judgeBackup, type BackupFacts, type BackupProblem } from './judge-backup.ts';
 import { findRepair } from './running-repair.ts';
 
-/**
- * The minimum interval at which the operator polls the state of the whole fleet. The interval grows to ten seconds for a thousand
- * EtcdBackups.
- */
+/** The minimum interval at which the whole fleet's state is polled. It grows to ten seconds for a thousand EtcdBackups. */
 const POLL_MS_MIN = 1_000;
 const POLL_MS_PER_BACKUP = 10;
 /** How long the restorer service may be unreachable, for example during an upgrade, before the statuses report the outage. */
 const SILENCE_MS_MAX = 30_000;
-/**
- * Maximum age of a cached listing of the backup store. The listing gives the range of restorable revisions, and becomes outdated as
- * retention deletes old backups.
- */
+/** The maximum age of a cached listing of the store. Its range of restorable revisions gets outdated as retention deletes backups. */
 const LIST_AGE_MS_MAX = 10 * 60_000;
 /**
  * The time between two listings of a backup store, so that the operator makes at most four listings a second for all clusters together. As
@@ -49,10 +43,7 @@ interface Observed {
   line: ClusterReport;
   /** The time up to which the cluster's changes are restorable. It never goes back. */
   storedUntilMs?: number | undefined;
-  /**
-   * The most recent listing of the backup store. `mark` is its cache key, which changes with the spec, with each new full snapshot, and
-   * with each new timeline.
-   */
+  /** The last listing of the store. `mark` is its cache key, which changes with the spec, each full snapshot and each timeline. */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The cache key of the listing that is queued, running or being retried. */
   listing?: string | undefined;
@@ -137,8 +128,9 @@ export class BackupObserver {
       } while (after !== undefined);
     } catch (error) {
       // An outage is reported once, and only when it has lasted too long. Until then, the old observations stay in use.
-      if (this.#fleetProblem !== undefined || monotonicMs(clock) - this.#lastAnswerAtMs < stretched(SILENCE_MS_MAX))
+      if (this.#fleetProblem !== undefined || monotonicMs(clock) - this.#lastAnswerAtMs < stretched(SILENCE_MS_MAX)) {
         return;
+      }
       logger.warn('operator-fleet-silent', { error });
       [this.#fleetProblem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
       return;

@@ -24,10 +24,7 @@ const CONCURRENCY_MAX = 8;
  */
 const RESYNC_MS_MIN = 30_000;
 const RESYNC_MS_PER_BACKUP = 333;
-/**
- * The first delay before a missing Secret is looked up again. A Secret may be created just after its EtcdBackup, or some seconds later by
- * cert-manager.
- */
+/** The first delay before a missing Secret is looked up again. It may be created just after its EtcdBackup, as by cert-manager. */
 const SECRET_WAIT_MS_MIN = 500;
 const STORE_TIMEOUT_MS = 10_000;
 
@@ -233,10 +230,7 @@ export class BackupRegistrar {
     return isChanged;
   }
 
-  /**
-   * Handles an invalid edit of an EtcdBackup. The last valid spec stays in effect if its store and endpoints are still allowed. Returns
-   * whether that spec was kept.
-   */
+  /** After an invalid edit, keeps the last valid spec if its store and endpoints are still allowed. Returns whether it was kept. */
   async #keepOrUnregister(backup: EtcdBackup, { reason }: ConditionError): Promise<boolean> {
     const { context, stores } = this.#operator;
     const { namespace } = backup.metadata;
@@ -273,10 +267,7 @@ export class BackupRegistrar {
   }
 }
 
-/**
- * Refuses a change of the backup store's location unless an annotation confirms it. Confirmation is required because tasks and retention
- * will not find the backups at the previous location.
- */
+/** Refuses a new store location unless an annotation confirms it, because tasks and retention will not find the previous backups. */
 function checkStoreLocation(
   { metadata: { namespace, name, annotations }, status }: EtcdBackup,
   location: string,

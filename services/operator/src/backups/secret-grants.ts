@@ -27,10 +27,7 @@ interface Grant {
   needs: Map<string, string[]>;
   /** The Role's Secret names, joined by commas. It is undefined if there is no Role, and empty if the Role must be written again. */
   secrets?: string | undefined;
-  /**
-   * The RoleBinding's service accounts, joined by commas. It is undefined if there is no RoleBinding, and empty if the RoleBinding must be
-   * written again.
-   */
+  /** The RoleBinding's service accounts, joined by commas. It is undefined without a RoleBinding, and empty to force a write. */
   accounts?: string | undefined;
   /** Resolves when the last queued update has ended. Each update replaces the promise, so its identity shows whether one was queued. */
   writing: Promise<void>;
@@ -136,10 +133,7 @@ export class SecretGrants {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
 
-  /**
-   * Updates the Role and RoleBinding for one namespace and one purpose, such as connecting to etcd. The updates run one at a time, and each
-   * update writes the newest list of Secrets.
-   */
+  /** Updates one Role and its RoleBinding. The updates run one at a time, and each writes the newest list of Secrets. */
   #syncRole(roleKey: string): Promise<void> {
     const grant = this.#getOrCreateGrant(roleKey);
     const written = grant.writing.then(async () => {

@@ -24,10 +24,7 @@ const TIMEOUT_MS = 10_000;
 /** The folder that the check lists. No repository has this name, so the listing is empty however large the bucket is. */
 const PROBED_FOLDER = 'etcd-ops.probe/';
 
-/**
- * Maintains the Ready condition of each EtcdStore. The condition says whether the bucket can be listed with the EtcdStore's credentials.
- * The check writes nothing to the bucket.
- */
+/** Maintains each EtcdStore's Ready condition, which says whether its credentials can list the bucket. The check writes nothing. */
 export async function runStoreChecks(operator: Operator): Promise<void> {
   const { stores, statuses, events, context, signal } = operator;
   // Checks one EtcdStore, and returns the delay until its next check.

@@ -79,18 +79,13 @@ export function failureOn(surface: Surface, failure: Failure): Failure {
   return { ...failure, message, ...(failure.remedy !== undefined && { remedy }) };
 }
 
-/**
- * Removes every sentence that suggests an `etcd-ops` command from an error's advice. The command would have no access to the custom
- * resource's Secrets or backup store.
- */
+/** Removes each sentence that suggests an `etcd-ops` command, which would have no access to the resource's Secrets or store. */
 export function withoutCommands(remedy: string): string {
-  return (
-    remedy
-      .split(/(?<=[.;]) /)
-      .filter((sentence) => !sentence.includes('`etcd-ops '))
-      .join(' ')
-      // Repair the ends of the remaining text: a final full stop, and a capital first letter unless the word is "etcd".
-      .replace(/;$/, '.')
-      .replace(/^[a-z](?!tcd)/, (first) => first.toUpperCase())
-  );
+  // The two replacements end the remaining text with a full stop, and capitalise its first word unless that is "etcd".
+  return remedy
+    .split(/(?<=[.;]) /)
+    .filter((sentence) => !sentence.includes('`etcd-ops '))
+    .join(' ')
+    .replace(/;$/, '.')
+    .replace(/^[a-z](?!tcd)/, (first) => first.toUpperCase());
 }

@@ -7,10 +7,7 @@ import type { LoopTools } from './loop-tools.ts';
 const PAUSE_MS = 250;
 const IDLE_MS = 100;
 
-/**
- * The kinds of status update, highest priority first. `task` is any update of an EtcdTask, `condition` is a changed condition, and
- * `figures` changes only numbers.
- */
+/** The kinds of update, highest priority first: any update of an EtcdTask, a changed condition, and a change of only numbers. */
 const URGENCIES = ['task', 'condition', 'figures'] as const;
 export type Urgency = (typeof URGENCIES)[number];
 
@@ -72,10 +69,7 @@ export class StatusWriter {
     this.#queues[urgency].set(uid, { write });
   }
 
-  /**
-   * Writes the status of a task, unless the task has changed since it was read. Returns the new version of the task.
-   * @throws KubernetesError 409 if the task has changed; EtcdOpsError CANCELLED
-   */
+  /** Writes a task's status, and returns the new version of the task. Throws 409 if the task has changed since it was read. */
   replace<One extends Resource<unknown, unknown>>(kind: Kind, resource: One): Promise<One> {
     const { api, signal } = this.#tools;
     return new Promise((resolve, reject) => {

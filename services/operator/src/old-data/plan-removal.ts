@@ -3,10 +3,7 @@ import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
 import type { StatefulSet } from '../restore/stateful-set.ts';
 import type { JobsState } from '../restore/volume-jobs.ts';
 
-/**
- * Plans a `removeOldData` task from the folders that the task's Jobs found on the volumes. The plan lists each folder by name, so a folder
- * created after planning is never removed.
- */
+/** Plans a `removeOldData` task from what its Jobs found. The plan names each folder, so a folder created later is never removed. */
 export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: JobsState) {
   const podTemplateText = JSON.stringify(set.spec.template.spec);
   const warnings: string[] = [];

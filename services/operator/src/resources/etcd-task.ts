@@ -17,10 +17,7 @@ import {
 } from './fields.ts';
 import { plannedSourceSchema, sourceShape } from './restore-source.ts';
 
-/**
- * The annotation with which a user approves the planned changes of an EtcdTask. Its value is the plan's id. The approval is not a field of
- * the spec, so that the whole spec can be immutable.
- */
+/** The annotation that approves an EtcdTask's plan, by the plan's id. It is not a field of the spec, so that the spec can be immutable. */
 export const APPROVAL = `${GROUP}/approve`;
 
 export const TASK_TYPES = [
@@ -150,10 +147,7 @@ const rollbackSchema = z
   );
 
 const stringMapSchema = z.record(z.string(), z.string());
-/**
- * A pod field that the operator copies into its Jobs without checking it. The API server validates the field when a Job is created, which
- * happens before etcd is stopped.
- */
+/** A pod field that is copied into the Jobs unchecked. The API server validates it when a Job is created, before etcd is stopped. */
 const podFieldSchema = z.object({}).meta({ 'x-kubernetes-preserve-unknown-fields': true });
 const quantitiesSchema = z.record(z.string(), z.unknown().meta({ 'x-kubernetes-int-or-string': true }));
 

@@ -47,10 +47,7 @@ const SWAP_RETRY_MS = 15_000;
 const JOB_START_MS_MAX = 5 * 60_000;
 /** How long to wait for the members' pods to be created again. */
 const START_MS_MAX = 60_000;
-/**
- * How long to wait for the original members to serve requests again after an aborted restore. Bitnami's chart waits a minute before it
- * starts the readiness probe.
- */
+/** How long to wait for the old members after an aborted restore. Bitnami's chart waits a minute before the first readiness probe. */
 const RETURN_MS_MAX = 150_000;
 const PROBING = 'Checking that the Jobs can run and read the backups.';
 const FILLING = 'etcd is stopped. Restoring the data to the volumes.';
@@ -243,10 +240,7 @@ async function bumpAboveBackup(run: TaskRun): Promise<number> {
   return bumped.revision;
 }
 
-/**
- * Pins etcd's state from before the restore, so that retention keeps it. A permanent error is ignored, because damaged backups may be the
- * reason for this restore.
- */
+/** Pins etcd's state from before the restore. A permanent error is ignored, because damaged backups may be the reason for the restore. */
 async function pinReplacedState(run: TaskRun) {
   // Without a timeline and a revision, the newest state is pinned.
   return await pin(run, 'replaced by', { timeline: undefined, revision: undefined }).catch((error: unknown) => {
@@ -447,10 +441,7 @@ function memberCount({ status }: TaskRun): number {
   return status.plan?.members?.length ?? 0;
 }
 
-/**
- * Pins a revision for this task. Returns undefined if another cluster writes to the repository. No pin is created in that case, and the
- * restore reads the backups without protection from retention.
- */
+/** Pins a revision for this task. If another cluster writes to the repository, it returns undefined, and the restore runs without a pin. */
 async function pin(
   run: TaskRun,
   purpose: string,

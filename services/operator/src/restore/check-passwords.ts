@@ -8,10 +8,7 @@ import { readIdentities, restoredRepository } from './source/restored-repository
 import { openReadOnly } from './source/source-access.ts';
 import { taskCredentials } from './source/task-credentials.ts';
 
-/**
- * Makes the password comparisons run one at a time. Each comparison downloads a full snapshot, and the spool directory may have space for
- * only one snapshot.
- */
+/** Serialises the password comparisons. Each downloads a full snapshot, and the spool may have space for only one. */
 let lastComparison: Promise<unknown> = Promise.resolve();
 
 export interface PasswordCheck {

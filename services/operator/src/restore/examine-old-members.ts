@@ -7,19 +7,13 @@ import { MemberPods } from './member-pods.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { ownCluster } from './target-access.ts';
 
-/**
- * Whether the original etcd serves requests again after an aborted restore. `unchecked` means that the operator cannot find out, so waiting
- * would not help.
- */
+/** Whether the old etcd serves again after an aborted restore. `unchecked` means that this cannot be found out, so waiting is useless. */
 export interface OldMembers {
   state: 'serve' | 'wait' | 'unchecked';
   why: string;
 }
 
-/**
- * Checks whether the original members serve requests again after an aborted restore. A preStop hook may have removed some members from the
- * cluster when their pods were stopped.
- */
+/** Checks whether the old members serve again after an aborted restore. A preStop hook may have removed some from the cluster. */
 export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise<OldMembers> {
   const { api, context, signal } = run.operator;
   const { target, members: planned = [] } = run.status.plan ?? {};

@@ -34,10 +34,7 @@ export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
   return set;
 }
 
-/**
- * Plans a `restore` task from the StatefulSet and the backups. The plan names a fixed revision. Backups that are taken while the plan waits
- * for the user's approval therefore do not change what is restored.
- */
+/** Plans a `restore` task. The plan names a fixed revision, so backups taken while it awaits approval do not change what is restored. */
 export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { task, operator } = run;
   const restore = task.spec.restore!;
@@ -143,10 +140,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   };
 }
 
-/**
- * Checks whether the StatefulSet runs the etcd that was backed up, and describes the result for the plan.
- * @throws TaskFailure if the StatefulSet runs a different etcd, unless the task allows that.
- */
+/** Describes whether the StatefulSet runs the etcd that was backed up. Throws TaskFailure if it does not, unless the task allows that. */
 async function planTarget(run: TaskRun, restoreTarget: Target) {
   const { backupName, restore } = run.task.spec;
   const { endpoints } = run.cluster();

@@ -37,8 +37,9 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
     const exitText = `the container ${name} exited with code ${termination.exitCode} (${termination.reason}).`;
     return `${reason ?? 'Terminated'}: ${exitText} ${logHint}`;
   }
-  if (reason !== undefined && !STARTING_REASONS.has(reason))
+  if (reason !== undefined && !STARTING_REASONS.has(reason)) {
     return asSentence(message ? `${reason}: ${message}` : reason);
+  }
   // A volume that cannot be attached or mounted leaves the container in ContainerCreating.
   if (status.phase === 'Pending') {
     return await lastWarning(api, metadata);
@@ -47,10 +48,7 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
   return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logHint}`;
 }
 
-/**
- * Returns whether an admission rule has rejected a request permanently. A rejection due to an exhausted resource quota is only temporary,
- * because quota becomes free when other pods end.
- */
+/** Returns whether an admission rule has rejected a request permanently. An exhausted quota becomes free when other pods end. */
 export function isRefusedForGood(message: string): boolean {
   return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);
 }

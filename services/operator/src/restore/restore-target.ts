@@ -3,10 +3,7 @@ import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
 import { corePath, type Pod, type Service, type StatefulSet } from './stateful-set.ts';
 
-/**
- * Matches `[<pod>.]<service>.<namespace>`. This is either the part of a host name before `.svc`, or a short host name that relies on DNS
- * search domains.
- */
+/** Matches `[<pod>.]<service>.<namespace>`: the part of a host name before `.svc`, or a short name that relies on search domains. */
 const SERVICE_HOST = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)$/;
 /** Matches loopback addresses. They identify no cluster, because any single-member etcd may use one in its peer URL. */
 const LOOPBACK = /^(?:localhost|127\.0\.0\.1|\[::1\]|0\.0\.0\.0)$/;
@@ -41,8 +38,9 @@ export async function judgeTarget(
   ];
   const peersMatch =
     reportedPeerHosts.length === 0 ? undefined : reportedPeerHosts.some((host) => memberHosts.includes(host));
-  if (endpointsMatch === undefined)
+  if (endpointsMatch === undefined) {
     return peersMatch === undefined ? 'Unknown' : peersMatch ? 'SameCluster' : 'OtherCluster';
+  }
   // The endpoints match, but one Service may select the pods of two StatefulSets. So other peers and other names make the result uncertain.
   const namesMatch = reported.some(({ name }) => target.members.some((one) => one.name === name || one.pod === name));
   return peersMatch === false && !namesMatch ? 'Unknown' : 'SameCluster';
@@ -60,8 +58,9 @@ async function hostPointsToMember({ api, set, members, pods }: Target, host: str
   const [beforeSvc = '', afterSvc] = host.split(/\.svc(?:\.|$)/);
   const [, pod, service, namespace] = SERVICE_HOST.exec(beforeSvc) ?? [];
   // `afterSvc` is set only for a name with `.svc`. Any other name may be an external host instead of a Service in another namespace.
-  if (namespace !== set.metadata.namespace)
+  if (namespace !== set.metadata.namespace) {
     return afterSvc === undefined || namespace === undefined ? undefined : false;
+  }
   if (pod !== undefined) return members.some((member) => member.pod === pod);
   const { selector } = (await api.get<Service>(`${corePath(namespace, 'services')}/${service}`))?.spec ?? {};
   // A Service without a selector has manually managed endpoints, which may point anywhere.

@@ -52,10 +52,7 @@ interface Job {
 
 export type MemberReport = VolumeReport & { member: PlannedMember; node: string | undefined };
 
-/**
- * Maps the pod of each member that needs a Job to the node where that member's volumes are mounted. The value is undefined if the volumes
- * are not mounted.
- */
+/** Maps the pod of each member that needs a Job to the node where its volumes are mounted, or to undefined if they are not. */
 export type JobNodes = ReadonlyMap<string, string | undefined>;
 
 export interface JobsState {
@@ -79,10 +76,7 @@ export function accessSecretName({ metadata }: EtcdTask): string {
   return `etcd-ops-restore-${metadata.uid}`;
 }
 
-/**
- * Returns the id that appears in the names of a task's Jobs and folders. The id changes when the task is planned again, so that data
- * written for an earlier plan is never reused.
- */
+/** Returns the id in the names of a task's Jobs and folders. It changes with the plan, so that data of an earlier plan is never reused. */
 export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }
@@ -99,10 +93,7 @@ export function isSettled(run: TaskRun, jobs: JobsState, timeouts = DEFAULT_TIME
   return jobs.open === 0 || blocked?.isRefused === true || idleMs(run, jobs) > limitMs;
 }
 
-/**
- * Manages the Jobs that work on etcd's volumes. There is one Job for each member and each step of the task. The EtcdTask is the Kubernetes
- * owner of the Jobs. The Jobs get no credentials for the backup store.
- */
+/** Manages the Jobs on etcd's volumes, one for each member and step. The EtcdTask owns them, and they get no credentials for the store. */
 export class VolumeJobs {
   readonly #run: TaskRun;
   readonly #namespace: string;
@@ -183,10 +174,7 @@ export class VolumeJobs {
     for (const index of this.#members.keys()) await this.remove(this.#jobName(step, index));
   }
 
-  /**
-   * Deletes all Jobs of the task, with their pods and their Secret. Even a finished pod would keep its PersistentVolumeClaim from being
-   * deleted.
-   */
+  /** Deletes the task's Jobs, their pods and their Secret. Even a finished pod would keep its claim from being deleted. */
   async removeAll(): Promise<void> {
     for (const step of ['probe', 'measure', 'fill', 'swap', 'discard'] as const) await this.removeStep(step);
     await this.#run.operator.api.delete(this.#accessSecretPath);
@@ -398,10 +386,7 @@ function jobSecurityContext(
  */
 type ClaimAccess = 'none' | 'read' | 'write';
 
-/**
- * The volumes of a Job's pod. The claims are mounted at different paths than in etcd's container, because a mount at etcd's paths could
- * hide files of the etcd-ops image.
- */
+/** The volumes of a Job's pod. The claims are not mounted at etcd's own paths, where they could hide files of the etcd-ops image. */
 class Mounts {
   readonly volumes: object[] = [];
   readonly mounts: object[] = [];

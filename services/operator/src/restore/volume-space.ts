@@ -19,10 +19,7 @@ import { isSettled, VolumeJobs, type JobsState, type MemberReport } from './volu
 /** How much the WAL grows after a start. etcd starts with one WAL file, and keeps at least five (`--max-wals`). */
 const LOG_GROWTH_BYTES = 4 * WAL_FILE_BYTES;
 
-/**
- * Returns the required disk space and the capacity of each volume, as fields for the task's plan. `database` is undefined if the size of
- * the new database is unknown.
- */
+/** Returns the required space and the capacity of each volume, for the task's plan. `database` is undefined if its size is unknown. */
 export async function planSpace(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
   const directories = members.flatMap(({ data, wal }) => directoriesOf(data, wal));
   const volumes = await Promise.all(

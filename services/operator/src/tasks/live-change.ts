@@ -16,10 +16,7 @@ const WARNING_LENGTH_MAX = 1_000;
 
 /** The restorer service's response to a request to plan an undelete or a rollback, or to apply such a plan. */
 export interface LiveAnswer {
-  /**
-   * Identifies the planned changes. After the user's approval, the operator sends this value back, so that the restorer service applies
-   * exactly those changes.
-   */
+  /** Identifies the planned changes. It is sent back after the approval, so that the restorer applies exactly those changes. */
   confirmation: string;
   timeline: number;
   revision: number;

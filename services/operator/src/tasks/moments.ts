@@ -22,10 +22,7 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
   return { ...(rest as MomentFields), ...(time === undefined ? {} : { time: new Date(time).toISOString() }) };
 }
 
-/**
- * Finds a pin by its name, its id or the last digits of its id.
- * @throws TaskFailure if there is no such pin. The message lists the newest pins.
- */
+/** Finds a pin by its name, its id or the last digits of its id. Without a match, it throws a TaskFailure that lists the newest pins. */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
   const { context, signal } = run.operator;
   const { name, store } = run.cluster();

@@ -48,19 +48,13 @@ const ADVANCE: Record<TaskType, Advance> = {
   removeOldData: advanceRemoval,
 };
 
-/**
- * Reconciles each EtcdTask until it has finished. A finished task is deleted only if it has a time to live, because a GitOps tool would
- * recreate a deleted task.
- */
+/** Reconciles each EtcdTask. A finished task is deleted only if it has a time to live, because a GitOps tool would recreate it. */
 export async function runTasks(
   operator: Operator,
   observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers' | 'isRefusedWriter'>,
 ): Promise<void> {
   const { api, tasks, backups, context, signal } = operator;
-  /**
-   * The tasks that hold the write lock on an etcd, by `<namespace>/<name>`. They are tracked here because the informer's cache shows a
-   * task's new phase only after a delay.
-   */
+  /** The tasks that hold the write lock on an etcd, by `<namespace>/<name>`. The informer's cache would show their phase too late. */
   const lockHolders = new Map<string, EtcdTask>();
   /** When the status of each running task was last written. It outlives a reconciliation, so that progress updates can be throttled. */
   const savedAt = new Map<string, { ms: number }>();

@@ -19,10 +19,7 @@ import { withTypedZone } from './typed-zone.ts';
 
 /** The finalizer that prevents a task from being deleted while the task is keeping a StatefulSet or one of its pods stopped. */
 export const FINALIZER = `${GROUP}/restore`;
-/**
- * The annotation that records a task's outcome in case its status is lost. Tools that restore or copy resources keep annotations, but drop
- * statuses.
- */
+/** The annotation that records a task's outcome. Tools that restore or copy resources keep annotations, but drop statuses. */
 const OUTCOME_ANNOTATION = `${GROUP}/outcome`;
 /** The minimum time between two status updates that change only the progress. */
 const PROGRESS_INTERVAL_MS = 2_000;
@@ -81,19 +78,13 @@ function outcomeText({ metadata: { namespace, name }, spec }: EtcdTask, phase: s
 
 export interface TaskSurroundings {
   operator: Operator;
-  /**
-   * Returns the cluster spec of the task's EtcdBackup.
-   * @throws TaskWaits while the EtcdBackup is missing, not accepted, or unknown to the restorer service.
-   */
+  /** Returns the spec of the task's EtcdBackup. Throws TaskWaits while that is missing, not accepted, or unknown to the restorer. */
   cluster: () => ClusterSpec;
   /** The etcd members that were most recently reported for the task's EtcdBackup. The list is empty if the members are unknown. */
   reportedMembers: () => EtcdFacts['members'];
   /** Whether the EtcdBackup was last reported as blocked because another cluster writes to its repository. */
   isRefusedWriter: () => boolean;
-  /**
-   * Takes the write lock on the task's etcd, and holds it until the task stops running.
-   * @throws TaskWaits while another task writes to the same etcd.
-   */
+  /** Takes the write lock on the task's etcd until the task stops running. Throws TaskWaits while another task holds it. */
   takeTurn: () => void;
   /** When the status of this task was last written, by the monotonic clock. */
   savedAt: { ms: number };

@@ -4,10 +4,7 @@ import { join } from 'node:path';
 import { ASIDE, asideName, STAGED, type InPlace } from '@etcd-ops/actions/restore';
 import { EtcdOpsError, findLockHolder } from '@etcd-ops/core';
 
-/**
- * A folder left behind by a restore or a member replacement. It contains either the member's previous data, or the data that an aborted
- * restore wrote.
- */
+/** A folder that a restore or a member replacement left behind, with the member's previous data or that of an aborted restore. */
 interface OldData {
   name: string;
   /** The paths of the folder. If the member has a separate WAL directory, that directory contains a second folder with the same name. */

@@ -10,10 +10,7 @@ import { removeOldData } from './old-data.ts';
 import { openServedStore } from './served-store.ts';
 import { VOLUME_FULL } from './volume-report.ts';
 
-/**
- * Runs the command `etcd-ops service volume-job`, which performs one step of a restore on the volume of one member. The last line of its
- * output is shown in the status of the task.
- */
+/** Runs `etcd-ops service volume-job`: one step of a restore on one member's volume. Its last line is shown in the task's status. */
 export async function runVolumeJob(): Promise<never> {
   const stop = new AbortController();
   listenForSignals({ onDrain: () => stop.abort(), onForce: (_, exitCode) => exitProcess(exitCode) });

@@ -2,10 +2,7 @@ import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterRep
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/health';
 import { monotonicMs, stretched, withTimeout, type PinRecord } from '@etcd-ops/core';
 
-/**
- * The minimum interval between two reads of a cluster's pins. The limit is needed because each read lists a folder in the store, and the
- * Kubernetes operator polls constantly.
- */
+/** The minimum interval between two reads of a cluster's pins. Each read lists a folder, and the Kubernetes operator polls constantly. */
 const READ_EVERY_MS = 15_000;
 const CONCURRENT_READS_MAX = 8;
 /** How long a fleet report waits for the pins to be read from the store. If the store is slower, the next report uses the result. */

@@ -40,17 +40,11 @@ import type { RepositoryReadings } from './repository-readings.ts';
 
 /** How long the list of cluster reports is cached, so that all its pages are consistent and several gateways can share it. */
 const LISTING_TTL_MS = 2_000;
-/**
- * How long the list of running services is cached. A fleet report never waits for a new list, because detecting a missing service takes a
- * second.
- */
+/** How long the list of running services is cached. A report never waits for a new list, because detecting a missing one takes a second. */
 const SERVICES_FRESH_MS = 5_000;
 /** How long the list of running services stays in reports if it cannot be refreshed. */
 const SERVICES_USABLE_MS = 30_000;
-/**
- * The delay before the first inspection of the repositories. The delay is short, because this service can rewrite a lost metadata file only
- * if an earlier inspection has read that file.
- */
+/** The first inspection comes early, because a lost metadata file can be rewritten only if an earlier inspection has read it. */
 const FIRST_RECONCILE_MS = 15_000;
 
 /** The cluster reports, still without the state of their repositories, together with the known deletion alarms. */
@@ -137,8 +131,9 @@ export class FleetReader {
       if (signal.aborted) return;
       // Ignore errors, because each service reports an outage of NATS itself.
       // Skip the round if a client's request has built the reports recently.
-      if (monotonicMs() - (this.#cachedListing?.atMs ?? 0) >= pauseMs)
+      if (monotonicMs() - (this.#cachedListing?.atMs ?? 0) >= pauseMs) {
         await this.#buildListing(false).catch(() => undefined);
+      }
     }
   }
 

@@ -25,10 +25,7 @@ const PROBE_TIMEOUT_MS = 15_000;
 const DAMAGED_LISTING_MS = 10 * 60_000;
 /** Minimum interval between two requests for a test restore of one repository. */
 const REQUEST_AGAIN_MS = 6 * 3_600_000;
-/**
- * The tolerance when the time of a test restore is compared with a local time. The test's timestamp comes from another host's clock, and
- * its record is uploaded a little later.
- */
+/** The tolerance for the time of a test restore, which comes from another host's clock, and whose record is uploaded a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
 /** The problems that end only with a test restore, with `gc confirm`, or with the passing of time. */
 const WAITING_PROBLEMS = new Set(['nothing-proven', 'settings-weakened', ...RESOLVED_BY_TIME]);

@@ -59,10 +59,7 @@ interface RepositoryState {
   running?: Promise<void> | undefined;
 }
 
-/**
- * The kinds of check. `read` inspects the whole repository. `repeat` does the same ahead of schedule, because the repository has a problem.
- * `probe` is the cheap check.
- */
+/** `read` inspects the whole repository, `repeat` does so ahead of schedule because of a problem, and `probe` is the cheap check. */
 type Work = 'read' | 'repeat' | 'probe';
 
 /** Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. */
@@ -108,10 +105,7 @@ export class RepositoryReadings {
     if (isOnlyOneDue) await withTimeout(read, stretched(REFRESH_WAIT_MS), { ref: false });
   }
 
-  /**
-   * Checks cached inspection results against the stores, for one cluster or, with `true`, for those with the oldest results. Returns
-   * whether the check finished in time.
-   */
+  /** Checks the cached results of one cluster or, with `true`, the oldest ones against the stores. Returns whether it ended in time. */
   async confirm(reports: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
     const chosen = this.#oldestFirst(reports)
       .filter(({ cluster }) => which === true || cluster === which)

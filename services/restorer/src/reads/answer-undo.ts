@@ -26,10 +26,7 @@ import { resolveWriterAccess } from './writer-access.ts';
 
 /** What this service needs to write to running clusters. */
 export interface WritingContext {
-  /**
-   * The directory with the etcd credentials for each cluster. If it is undefined, this service writes to etcd only for tasks of the
-   * Kubernetes operator.
-   */
+  /** The directory with each cluster's etcd credentials. Without it, this service writes only for the Kubernetes operator's tasks. */
   credentials: string | undefined;
   ops: Bus;
   logger: Logger;

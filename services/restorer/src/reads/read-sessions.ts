@@ -25,10 +25,7 @@ export interface ReadSessionsOptions extends Pick<ReadContext, 'service' | 'iden
   concurrencyMax: number | undefined;
 }
 
-/**
- * If computing a page takes longer than this, the client gets a progress message instead of the page. The limit is below the 5 s timeout of
- * `nats req`.
- */
+/** A page that takes longer than this is replaced by a progress message. The limit is below the 5 s timeout of `nats req`. */
 const ANSWER_WITHIN_MS = 3_000;
 /** How long the state of a paged reply is kept if the client does not request the next page. */
 const READ_IDLE_MS = 60_000;
@@ -43,10 +40,7 @@ const PAGE_OVERHEAD_BYTES = 8 * 1024;
  * session. Each page has a field `next`, which is the subject on which the client requests the following page.
  */
 export class ReadSessions implements AsyncDisposable {
-  /**
-   * A random id of this service instance. It is part of the NATS subjects for further pages, so that requests for those pages come to the
-   * same instance.
-   */
+  /** A random id of this instance. It is part of the subjects for further pages, so that those requests come to the same instance. */
   readonly reader = randomUUID().slice(0, 8);
   readonly #options: ReadSessionsOptions;
   readonly #stop = new AbortController();
@@ -90,15 +84,12 @@ export class ReadSessions implements AsyncDisposable {
     const session = { name, read, isKept: name !== 'view' };
     this.#sessions.set(id, session);
     const first = await this.page(id, 0);
-    // After a slow request, the client has the subject `next`, on which it can ask for the result without repeating the modification.
+    // Keep the reply to a modification. After a slow request, the client can then ask on `next` for the result without repeating it.
     session.isKept ||= isChange;
     return first;
   }
 
-  /**
-   * Returns a further page of a read.
-   * @throws EtcdOpsError USAGE if the read has expired, or any error from reading the backups.
-   */
+  /** Returns a further page of a read. Throws USAGE if the read has expired. */
   async page(id: string, number: number): Promise<object> {
     const session = this.#sessions.get(id);
     if (session === undefined) throw noSuchPage();

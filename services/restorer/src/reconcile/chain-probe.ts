@@ -26,10 +26,7 @@ export class ChainProbe {
   readonly #chain: { timeline: number; first: number; last: number };
   #deltasListedMs = performance.now();
 
-  /**
-   * @param inventory The repository's contents, which MUST include a full snapshot.
-   * @param state The state of the cached listing from which the inventory was read.
-   */
+  /** `inventory` MUST include a full snapshot. `state` is that of the cached listing from which it was read. */
   constructor(inventory: Inventory, state: symbol) {
     const { cluster } = inventory;
     const { timeline, revision, full, deltas } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
@@ -44,10 +41,7 @@ export class ChainProbe {
     this.#chain = { timeline, first: deltas[0]?.first ?? revision, last: revision };
   }
 
-  /**
-   * Runs the probe. Returns false if the caller has to inspect the whole repository again.
-   * @param durable The last revision that the services had uploaded before this call.
-   */
+  /** Returns false if the whole repository must be inspected again. `durable` is the last revision uploaded before this call. */
   async confirm(store: ObjectStore, durable: ClusterReport['durable'], signal: AbortSignal): Promise<boolean> {
     const cache = listingCacheOf(store, this.#cluster);
     const { timeline, first, last } = this.#chain;

@@ -28,8 +28,9 @@ export class InheritedAlarms {
     // `watchedSince` is when this daemon began to capture, so an older pin is from before the failover.
     const watchedSinceMs = Date.parse(report.watchedSince ?? '');
     const pins = openAlarms({ inventory }).filter(({ createdAt }) => Date.parse(createdAt) < watchedSinceMs);
-    for (const id of this.#missingKeyByPin.keys())
+    for (const id of this.#missingKeyByPin.keys()) {
       if (!pins.some((pin) => pin.id === id)) this.#missingKeyByPin.delete(id);
+    }
     if (pins.length === 0 || report.capture?.watching !== true) return false;
     const timeoutSignal = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
     const tryToEnd = async (pin: PinRecord): Promise<boolean> => {

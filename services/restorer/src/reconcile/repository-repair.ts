@@ -61,10 +61,7 @@ export class RepositoryRepair {
   #lastTimelineRecords = new Map<number, TimelineRecord>();
   #hadFull = false;
   #recipientsDiffer = false;
-  /**
-   * A loss of backups that is not yet recorded in `cluster.json`. It is kept here because a later inspection could not detect the loss once
-   * the repository has been repaired.
-   */
+  /** A loss that is not yet recorded in `cluster.json`. A later inspection could not detect it once the repository is repaired. */
   #unrecordedLoss: Loss | undefined;
   #fullBackoff = { count: 0, nextMs: 0 };
 
@@ -276,10 +273,7 @@ function lossBeforeFull(
   return isUnrecordedLoss ? 'fulls' : undefined;
 }
 
-/**
- * Checks that the store is still mounted, by looking for an object that the inspection found. If the disk has been unmounted since, a
- * repair would write into the empty mount point.
- */
+/** Checks that an object that the inspection found still exists. After an unmount, a repair would write into the empty mount point. */
 async function isMounted({ store, inventory: { cluster, timelines }, backups }: Observed): Promise<boolean> {
   const recorded = timelines.findLast(({ record }) => record !== undefined);
   const key = backups.newestFull?.key ?? (recorded && timelineRecordKey(cluster, recorded.timeline));

@@ -9,15 +9,9 @@ import { changed, proposalsFor, type Proposal } from './proposals.ts';
 import { tryProposal, type ReplyHost } from './try-proposal.ts';
 
 const CLUSTERS_MAX = 20;
-/**
- * The endpoints for which no corrected request is suggested. Only the console calls them, and a `live` request may contain passwords and
- * values.
- */
+/** These endpoints get no suggested request. Only the console calls them, and a `live` request may contain passwords and values. */
 const CONSOLE_ENDPOINTS = new Set(['live', 'view', 'view-here', 'page']);
-/**
- * The minimum time for a dry run of a corrected request, even if the reply is already late. It is enough for the checks that do not need
- * the store.
- */
+/** The minimum time for a dry run, even if the reply is already late. It is enough for the checks that do not need the store. */
 const DRY_RUN_MS_MIN = 300;
 const NATS_FLAGS = ['--raw', '--timeout', '5m'];
 const SHOW_CLUSTERS: Proposal = {

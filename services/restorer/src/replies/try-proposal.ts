@@ -50,7 +50,8 @@ async function findObstacle(
     await answerPlan(restoreRequestSchema.parse(Object.fromEntries(moment)), host, signal);
   }
   // A read-only request is tested by running it.
-  if (READ_ONLY_ENDPOINTS.has(name))
+  if (READ_ONLY_ENDPOINTS.has(name)) {
     await endpoint.handler(request, { signal, subject: name, body: fields, isPlain: true });
+  }
   return undefined;
 }

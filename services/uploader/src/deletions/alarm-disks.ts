@@ -4,10 +4,7 @@ import type { Disk, TrackedAlarm } from './accident.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import { isLiveObject, readObjects } from './read-objects.ts';
 
-/**
- * The maximum number of disks in a deletion alarm, because the alarm must fit into a NATS message. A disk is a PersistentVolumeClaim
- * together with its PersistentVolume.
- */
+/** The maximum number of disks (claims with their volumes) in a deletion alarm, because the alarm must fit into a NATS message. */
 export const DISKS_MAX = 100;
 /**
  * The placeholder for the name of a PersistentVolume, used if the name cannot be read because the PersistentVolumeClaim is encrypted. The

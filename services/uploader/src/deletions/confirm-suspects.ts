@@ -60,10 +60,7 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
   return { marks: [...hidden.marks, ...confirmed], suspects };
 }
 
-/**
- * Reads the first few custom resources of a CRD, and returns whether all were deleted or modified after the suspected write to the CRD.
- * That indicates that the CRD is being deleted.
- */
+/** Returns whether the first few resources of a CRD were all deleted or modified after the suspected write, as in a deletion. */
 async function isCrdBeingDeleted({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
   const firstKeys = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];
   // Revision 0 reads the current state.

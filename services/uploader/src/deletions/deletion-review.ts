@@ -67,10 +67,7 @@ export interface ReviewOptions {
   signal: AbortSignal;
 }
 
-/**
- * Looks for deletions in the changes that a task has backed up, uploads summaries of the deletions, and raises alarms. A failure of this
- * review never fails a backup.
- */
+/** Looks for deletions in a task's backed-up changes, uploads their summaries, and raises alarms. Its failure never fails a backup. */
 export class DeletionReview {
   readonly #options: ReviewOptions;
   readonly #scanner: ChangeScanner;
@@ -101,10 +98,7 @@ export class DeletionReview {
     this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
   }
 
-  /**
-   * Reviews a delta for deletions. Call it after the delta is uploaded, but before the uploader records its progress. A crash during the
-   * review then causes the review to be repeated.
-   */
+  /** Reviews a delta. Call it after the upload, but before the position is recorded, so that a crash causes it to be repeated. */
   async review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context } = this.#options;
     try {

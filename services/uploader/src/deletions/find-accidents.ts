@@ -35,10 +35,7 @@ export interface AccidentContext {
   times: ChangeSummary['times'];
   /** When the last revision of the delta was seen. */
   observedMs: number;
-  /**
-   * Objects that were created after this revision are treated as recently created. A revision is used instead of a time, because encryption
-   * hides the creationTimestamp.
-   */
+  /** Objects created after this revision count as recent. It is not a time, because encryption hides the creationTimestamp. */
   youngAfter: number;
   /** The key prefixes of the Kubernetes kinds for which every sampled object had an owner. */
   ownedKinds: ReadonlySet<string>;
@@ -51,10 +48,7 @@ export interface AccidentContext {
 type CarriedState = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
 /** A deletion that may continue in the next delta. There is at most one for each `area`, which is a namespace or a top-level key prefix. */
 type OpenDeletion = CarriedState['open'][number];
-/**
- * Counts the keys that were deleted under one prefix. `newest` counts the keys of the most recent deletion, and `all` counts the keys of
- * all recent deletions together.
- */
+/** Counts the keys deleted under one prefix: `newest` those of the most recent deletion, and `all` those of all recent deletions. */
 type Tally = CarriedState['tallies'][number];
 /** A running count of deleted keys. When it reaches `checkAt`, etcd is queried to find out what share of the prefix was deleted. */
 type Loss = Tally['all'];
@@ -209,10 +203,7 @@ class AccidentFinder {
     };
   }
 
-  /**
-   * Reports an uninstalled Helm release. The alarm's field `what` gets the generic value `keys`, because schedulers of etcd-ops 0.3 reject
-   * values that they do not know.
-   */
+  /** Reports an uninstalled Helm release. `what` gets the generic value `keys`, because schedulers of 0.3 reject unknown values. */
   #releaseAccident(
     { id, revision, time, removals }: ListedDeletion,
     record: SummaryRemoval,

@@ -89,10 +89,7 @@ function isWorkloadOrService({ kind }: ObjectLocation): boolean {
   return kind === 'Service' || WORKLOADS.has(kind);
 }
 
-/**
- * Compares the namespace's current workloads and Services with those before the deletion. It queries etcd, because part of the deletion may
- * be in another delta.
- */
+/** Compares the namespace's workloads and Services with those before the deletion. It asks etcd, because a deletion can span deltas. */
 async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, since }: Search): Promise<boolean> {
   const { registry, location } = first!;
   const count = async (folders: readonly string[], revision: number): Promise<number> => {

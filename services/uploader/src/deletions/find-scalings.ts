@@ -74,10 +74,7 @@ export async function findScalings(
   return accidents;
 }
 
-/**
- * Returns the PersistentVolumeClaims that got a pod as their owner in these writes. The field `set` of each result is the key of the
- * claim's StatefulSet.
- */
+/** Returns the claims that got a pod as their owner in these writes. The field `set` is the key of each claim's StatefulSet. */
 async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
   // Select the writes of claims that have exactly one owner, and whose name ends with a pod's ordinal.
   const owned = events
@@ -107,10 +104,7 @@ async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignor
   });
 }
 
-/**
- * Returns the last revision at which the StatefulSet still had the replica that used the volume claim. If no such revision is found,
- * returns the revision that was passed in.
- */
+/** Returns the last revision at which the StatefulSet had the replica that used the claim, or else the given revision. */
 async function findRevisionBeforeScaling(
   cluster: ClusterReads,
   { set, location, claim, revision }: { set: string; location: ObjectLocation; claim: string; revision: number },

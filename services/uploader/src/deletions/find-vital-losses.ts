@@ -154,10 +154,7 @@ async function readMountedClaims(
   return mounted;
 }
 
-/**
- * Returns the PersistentVolumes that were deleted while their PersistentVolumeClaims still existed. Deleting a volume after its claim is
- * normal clean-up.
- */
+/** Returns the volumes that were deleted while their claims still existed. Deleting a volume after its claim is normal clean-up. */
 async function findBoundVolumes(
   volumes: readonly LossWithObject[],
   { cluster, ignored }: Search,

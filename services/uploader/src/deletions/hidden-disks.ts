@@ -19,8 +19,9 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
       key: `${registry}/pods/${location.namespace}/${words.slice(0, index + 1).join('-')}`,
       revision: claim?.createRevision ?? began - 1,
     }));
-    if (possiblePods.length > 0 && (await cluster.read(possiblePods))?.some((pod) => pod !== undefined) === true)
+    if (possiblePods.length > 0 && (await cluster.read(possiblePods))?.some((pod) => pod !== undefined) === true) {
       continue;
+    }
     // The creation time of the PersistentVolumeClaim is encrypted, so treat a claim with a generated name as recently created. Remove a
     // StatefulSet's ordinal from the name first, because the ordinal would make the name look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;

@@ -29,10 +29,7 @@ export const CONTROLLER_WAITS_MS = 4_000;
 const FINALIZER_MS = 1_000;
 /** Captures the API server's prefix, and the plural and the group of a CRD. */
 const CRD_KEY = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
-/**
- * How long a write is tracked as the possible start of a deletion. The time is long because the namespace controller may have to empty
- * other namespaces first.
- */
+/** How long a write stays a suspect. The time is long, because the namespace controller may have to empty other namespaces first. */
 const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
@@ -114,8 +111,9 @@ export function findHiddenMarks(
   const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
     const suspectOfKey = recentSuspect(key, atMs);
     // For a CRD without resources, the size changes are the only evidence of its deletion.
-    if ((suspectOfKey?.isLikely === true || suspectOfKey?.sizesOf === 'answer') && CRD_KEY.test(key))
+    if ((suspectOfKey?.isLikely === true || suspectOfKey?.sizesOf === 'answer') && CRD_KEY.test(key)) {
       confirmMark(suspectOfKey);
+    }
     marked.delete(key);
     suspects.delete(key);
     // Custom resources that disappear right after a write to their CRD make that write a likely mark.

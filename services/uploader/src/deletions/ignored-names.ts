@@ -40,8 +40,9 @@ function matchesGlob(name: string, parts: readonly string[]): boolean {
 export function patternOfName(name: string): { pattern: string; isGenerated: boolean } {
   const words = name.split('-');
   const firstGeneratedIndex = words.findIndex((word, index) => index > 0 && /\d|^[^aeiouy]{5,}$/.test(word));
-  if (firstGeneratedIndex !== -1)
+  if (firstGeneratedIndex !== -1) {
     return { pattern: `${words.slice(0, firstGeneratedIndex).join('-')}-*`, isGenerated: true };
+  }
   // A number directly after the first word, as in `pr417-api`, gives `pr*-api`.
   const numbered = /^([a-z]+)\d+(-.*)?$/.exec(name);
   if (numbered !== null) return { pattern: `${numbered[1]}*${numbered[2] ?? ''}`, isGenerated: true };

@@ -8,10 +8,7 @@ import {
 import { subjectOf, WEIGHT, weightOf, type Accident, type TrackedAlarm } from './accident.ts';
 import { joinDisks } from './alarm-disks.ts';
 
-/**
- * An alarm is resolved when the deleted keys exist again. This is the maximum number of keys that one alarm waits for. The limit is needed
- * because all alarms of a cluster must fit into one NATS message.
- */
+/** The maximum number of deleted keys that one alarm waits for, because all alarms of a cluster must fit into one NATS message. */
 export const AWAITED_MAX = 512;
 
 /**
@@ -80,10 +77,7 @@ export function withRepetition(tracked: TrackedAlarm, accident: Accident): Track
   return { ...awaitingAlso(tracked, accident), alarm: { ...tracked.alarm, series } };
 }
 
-/**
- * Records in each alarm when its most recent deletion finished. `kubectl delete` waits until a deletion has finished, so a script starts
- * its next deletion only after that time.
- */
+/** Records when each alarm's last deletion finished. `kubectl delete` waits for that, so a script starts its next deletion only then. */
 export function noteEnds(alarms: readonly TrackedAlarm[], deletions: readonly ListedDeletion[]): TrackedAlarm[] {
   return alarms.map((tracked) => {
     const { last } = tracked;

@@ -17,10 +17,7 @@ import { lastPartOf, seriesOf, coversAccident, withPart, withRepetition } from '
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-/**
- * The maximum number of remembered alarms. It must be at least the largest `alarmsPerHourMax`, because the hourly limit is enforced by
- * counting the remembered alarms.
- */
+/** This must be at least the largest `alarmsPerHourMax`, because the hourly limit is enforced by counting the remembered alarms. */
 const REMEMBERED_MAX = 50;
 /** Maximum total size of the remembered alarms, because a cluster's detection state must fit into a NATS message of 1 MiB. */
 const REMEMBERED_BYTES_MAX = 600_000;

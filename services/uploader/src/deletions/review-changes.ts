@@ -30,10 +30,7 @@ import { YOUNG_MS } from './read-objects.ts';
 const PENDING_DELTAS_MAX = 30;
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
 const PENDING_CREATIONS_MAX = 512;
-/**
- * The time within which a deletion's cascading deletions are expected. The garbage collector of Kubernetes acts within seconds, and a Pod
- * takes 30 s to stop.
- */
+/** How long cascading deletions are expected. Kubernetes' garbage collector acts within seconds, and a Pod takes 30 s to stop. */
 const CASCADE_MS = 60_000;
 const TERMINATING_MAX = 100;
 const MILESTONE_GAP_MS = 5 * 60_000;
@@ -64,10 +61,7 @@ export interface Review {
   deletions: ListedDeletion[];
 }
 
-/**
- * Returns the state of deletion detection at the start of a delta. The state is reset after a gap or a new timeline. Only the alarms and
- * the key prefixes of Kubernetes API servers are then kept.
- */
+/** Returns the detection state at the start of a delta. A gap or a new timeline resets all but the alarms and the API servers' prefixes. */
 export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
   if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
   const { registries = [], alarms = [], unreported } = stored ?? {};

@@ -83,10 +83,7 @@ export async function weighAccident(
   };
 }
 
-/**
- * Reads the contents of a terminating namespace from the cluster. The delta in which the namespace gets its deletionTimestamp does not yet
- * contain the deletion of those contents.
- */
+/** Reads a terminating namespace's contents from the cluster, because the delta with its mark does not have their deletion yet. */
 async function readNamespaceContent(
   cluster: ClusterReads,
   { registry, name, revision }: { registry: string; name: string; revision: number },
@@ -132,10 +129,7 @@ function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'>
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/**
- * Returns a name pattern for the alarm about recently created workloads, which a CI pipeline may recreate for each run. The pattern is the
- * namespace that the workloads share.
- */
+/** Returns the namespace that recently created workloads share as the alarm's pattern, because CI may recreate them for each run. */
 function patternOfApplications(applications: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     applications.map((one) => (one.isYoung === true ? one.location.namespace : undefined)),

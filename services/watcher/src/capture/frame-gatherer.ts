@@ -140,10 +140,7 @@ export class FrameGatherer implements RevisionTarget {
     this.#takenBytes = 0;
   }
 
-  /**
-   * Discards all buffered changes. Call this only after the watch has ended. Otherwise later changes would be published with a gap before
-   * them.
-   */
+  /** Discards all buffered changes. Call this only after the watch has ended, or later changes would be published after a gap. */
   discard(): void {
     this.#discardedObservedMs = this.oldestObservedMs ?? this.#observedMs;
     for (const frame of this.#closedFrames.splice(0)) freeBuffer(frame.rowBlock);

@@ -17,10 +17,7 @@ import { LINGER_MS_DEFAULT } from '../settings.ts';
  */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
-/**
- * How long the NATS event stream must stay full before the watch may release its memory. It is normal for the stream to be full briefly,
- * until an uploader removes the uploaded events.
- */
+/** How long the stream must stay full before the watch may release its memory. It is often full briefly, until an uploader trims it. */
 const YIELD_AFTER_BLOCKED_MS = 1_000;
 
 /**
@@ -54,15 +51,9 @@ export interface PublisherOptions {
   /** True for etcd versions that can lose delete events when a watch reads past revisions. Each such batch is then checked. */
   guardBacklogs: boolean;
   clock: Clock;
-  /**
-   * Aborted when this process will not connect to the cluster again. In that case, the publisher waits for the pending requests for lease
-   * TTLs after the watch has ended.
-   */
+  /** Aborted when this process will not connect again. After the watch has ended, the publisher then waits for pending lease TTLs. */
   stopping?: AbortSignal;
-  /**
-   * Checks that this daemon or fleet may write to the repository. It is called once, before the first message.
-   * @throws if publishing is not allowed.
-   */
+  /** Called once, before the first message. It throws if this daemon or fleet may not write to the repository. */
   admit?: () => Promise<void>;
   /** Called before each message is published. It throws if there is not enough disk space for the message, which ends the watch. */
   requireSpace?: (bytes: number) => Promise<void> | undefined;
@@ -114,10 +105,7 @@ export class FramePublisher {
     return this.#point;
   }
 
-  /**
-   * Publishes the watch's changes until the watch has ended, and NATS has acknowledged every complete revision that the watch delivered.
-   * @throws the errors of the event stream's writer.
-   */
+  /** Publishes until the watch has ended, and NATS has acknowledged all its complete revisions. It throws the writer's errors. */
   async run(watch: CaptureWatch): Promise<PublishEnd> {
     const { signal } = this.#options;
     const wake = (): void => watch.gatherer.wake();
@@ -159,10 +147,7 @@ export class FramePublisher {
     }
   }
 
-  /**
-   * Discards all buffered changes, and waits until the event stream has free space. Restarting the watch before that would make etcd resend
-   * changes that cannot be published yet.
-   */
+  /** Discards the buffered changes, and waits for space in the stream. An earlier restart would make etcd resend them in vain. */
   async #yieldMemory(watch: CaptureWatch): Promise<PublishEnd> {
     const { writer, stopping: signal = this.#options.signal } = this.#options;
     watch[Symbol.dispose]();

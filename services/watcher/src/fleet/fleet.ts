@@ -24,10 +24,7 @@ export interface FleetOptions {
   monotonicMs?: () => number;
 }
 
-/**
- * Each cluster has a NATS KV key that names its owner. A watcher with up to this many clusters renews those keys at the configured
- * interval. With more clusters, the interval is longer.
- */
+/** A watcher with up to this many clusters renews their owner keys at the configured interval, and with more at a longer one. */
 const OWNERS_AT_FULL_RATE = 100;
 /** The owner keys are renewed in this many groups in each interval. */
 const RENEWAL_ROUNDS = 10;
@@ -37,10 +34,7 @@ const TIMER_SLACK_MS = 3;
 const CHECK_MS = 250;
 /** Watchers try in turn to acquire an unowned cluster. This is the delay between their attempts, so that they do not compete. */
 const STAGGER_MS = 500;
-/**
- * After this watcher stores a heartbeat, the heartbeat must come back on its KV watch within this time. Otherwise the watch is considered
- * broken, and is reopened.
- */
+/** A stored heartbeat must come back on this watcher's KV watch within this time. Otherwise the watch is reopened as broken. */
 const ECHO_TIMEOUT_MS = 2_000;
 /** Delay before a failed heartbeat is retried. A NATS leader election takes a few seconds, and all watchers wait for it to finish. */
 const HEARTBEAT_RETRY_MS = 250;
@@ -83,10 +77,7 @@ export class Fleet {
     return this.#ttlMs > 0;
   }
 
-  /**
-   * Returns the renewal interval for a watcher that owns `owned` clusters. A small fleet uses the configured interval. A large fleet uses a
-   * longer interval, so that the total rate of renewals stays bounded.
-   */
+  /** Returns the renewal interval for `owned` clusters. It grows in a large fleet, so that the total rate of renewals stays bounded. */
   renewMs(owned: number): number {
     const { renewMs } = this.#options;
     const scaledMs = Math.max(renewMs, (owned * renewMs) / OWNERS_AT_FULL_RATE);
@@ -114,10 +105,7 @@ export class Fleet {
     return Math.max(0, sinceMs + this.#view.rank(key) * STAGGER_MS - nowMs);
   }
 
-  /**
-   * Returns whether this watcher comes first in the ranking of watchers that each of them computes for the cluster. This selects a single
-   * watcher for work that does not require owning the cluster.
-   */
+  /** Returns whether this watcher ranks first for the cluster. That selects a single watcher for work that needs no ownership. */
   isFirst(cluster: string): boolean {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }

@@ -7,10 +7,7 @@ const ROUND_ANSWERS_MIN = 8;
 const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
 const BACKOFF_FACTOR = 0.7;
-/**
- * The lowest value of the concurrency limit. A limit below 1 means the fraction of time that may be spent on requests. Requests are then
- * sent one at a time, with pauses between them.
- */
+/** A limit below 1 is the fraction of time that may be spent on requests, which are then sent one at a time, with pauses. */
 const LIMIT_MIN = 0.01;
 /** A limit below 1 grows by this factor after each fast round. */
 const RECOVERY_FACTOR = 1.5;

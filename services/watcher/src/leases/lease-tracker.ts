@@ -15,10 +15,7 @@ const REQUEST_ATTEMPTS_MAX = 3;
 const RECORDS_MAX = 65_536;
 /** Maximum number of known leases that are queued for a recheck of their TTL. */
 const RECHECKS_MAX = 1_000;
-/**
- * The rate limit for rechecking a lease's TTL immediately, instead of after the next listing of all leases. Without a limit, every put
- * could cause a recheck.
- */
+/** The rate limit for rechecking a TTL before the next listing of all leases. Without it, every put could cause a recheck. */
 const EARLY_RECHECKS_PER_SECOND = 20;
 /**
  * After this many responses with the same TTL, a lease is rechecked at most once a second. This is for heavily used leases: Kubernetes, for
@@ -102,18 +99,12 @@ export class LeaseTracker {
     return this.#records.length;
   }
 
-  /**
-   * The number of leases that were skipped because the queue was full. Their TTLs stay unknown until they are seen again, or until a full
-   * snapshot contains them.
-   */
+  /** The leases that a full queue has skipped. Their TTLs stay unknown until they are seen again, or a full snapshot has them. */
   get skippedCount(): number {
     return this.#skippedCount;
   }
 
-  /**
-   * Returns the highest revision up to which no lease TTL is outstanding. Up to that revision, `take` has returned the TTL of every lease
-   * that a put uses. The result is at most `last`.
-   */
+  /** Returns the highest revision, at most `last`, up to which `take` has returned the TTL of every lease that a put uses. */
   askedTo(last: Revision): Revision {
     return this.#unsettled.upTo(last);
   }
@@ -208,8 +199,14 @@ export class LeaseTracker {
     // `#requestAllTtls` checks this flag too. Checking it here avoids creating one promise per second for each cluster.
     if (this.#needsAllTtls) await this.#requestAllTtls();
     // Only the deletion of a key can mean that a lease has ended, so no listing is needed without one.
-    if (this.#isListing || !this.#hasDeletionsSinceListing || this.#known.size === 0 || startedMs < this.#nextListingMs)
+    if (
+      this.#isListing ||
+      !this.#hasDeletionsSinceListing ||
+      this.#known.size === 0 ||
+      startedMs < this.#nextListingMs
+    ) {
       return;
+    }
     this.#hasDeletionsSinceListing = false;
     this.#listingCount++;
     this.#recheckDeferred(true);
@@ -277,10 +274,7 @@ export class LeaseTracker {
     return true;
   }
 
-  /**
-   * Stops sending requests, and ignores responses that are still in flight. Returns the ids of the leases whose TTLs `take` has not
-   * returned yet.
-   */
+  /** Stops sending requests, and ignores pending responses. Returns the ids of the leases whose TTLs `take` has not returned. */
   stop(): bigint[] {
     this.#stopped = true;
     this.#rateLimit.stop();

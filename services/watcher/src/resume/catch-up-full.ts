@@ -13,10 +13,7 @@ import { requestFull } from '../capture/full-request.ts';
 import type { CapturedPoint } from './resume-point.ts';
 import type { Tools } from './session-tools.ts';
 
-/**
- * Describes an uploaded full snapshot that is newer than the last captured revision. `kind` says whether all revisions between the two
- * could be extracted from the snapshot.
- */
+/** A full snapshot that is newer than the last captured revision. `kind` says whether all revisions in between could be extracted. */
 export interface CaughtUp {
   kind: FullBeyond['kind'];
   /** The revision of the full snapshot. */

@@ -25,10 +25,7 @@ import { SeenHead } from './seen-head.ts';
 type Options = Pick<RepositoryLeaseKeeperOptions, 'spec' | 'context'>;
 type LeaseKeeper = Pick<RepositoryLeaseKeeper, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
-/**
- * While capture is stalled, etcd's current revision is saved in the store. This is the maximum number of those writes between two renewals
- * of the daemon's lease on the repository.
- */
+/** The maximum number of writes of etcd's revision between two renewals of the repository's lease, while capture is stalled. */
 const STALLED_WRITES_PER_RENEWAL = 20;
 
 /** The lease that allows writing to a cluster's repository, and the recorder that supplies the data for each renewal of that lease. */
@@ -57,10 +54,7 @@ export class ClusterRecorder implements RecordContent {
   #observed: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
   /** The member list to write into the record. */
   #recordedMembers: RecordedCluster | undefined;
-  /**
-   * The member list that etcd reported on the watcher's most recent connection. It is kept until `settle` can read the recorded list from
-   * the store and compare the two.
-   */
+  /** The member list from the most recent connection. It is kept until `settle` can compare it with the list in the store. */
   #unsettledList:
     | { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean }
     | undefined;
@@ -210,10 +204,7 @@ export class ClusterRecorder implements RecordContent {
     this.#recordedMembers = recordedCluster([{ record }]);
   }
 
-  /**
-   * Takes over the values from the record that the previous daemon process left in the store. If that record is in the state `ended`, it
-   * stays unchanged until etcd responds.
-   */
+  /** Takes over the values of the previous process's record. A record in the state `ended` stays unchanged until etcd responds. */
   #continuePrevious(record: WriterRecord | undefined): void {
     // A record in the state `claims` is from a process that had not begun to write.
     if (record === undefined || record.state === 'claims') return;

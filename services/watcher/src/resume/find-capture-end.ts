@@ -11,10 +11,7 @@ import {
 } from './resume-point.ts';
 import type { SessionTools } from './session-tools.ts';
 
-/**
- * The state of the cluster's event stream in NATS, as read when the watcher connected. It holds the newest event, and the event that began
- * the current history.
- */
+/** The event stream as read when the watcher connected: its newest event, and the event that began the current history. */
 export interface StreamTail {
   last?: LastEvent;
   beginning?: Beginning;
@@ -42,10 +39,7 @@ export interface CaptureEnd {
 
 type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'writer' | 'signal'>;
 
-/**
- * The maximum number of attempts to read a consistent state. The uploader uploads events and trims the stream at the same time, so the
- * state may change between two reads.
- */
+/** The attempts to read a consistent state. The uploader trims the stream at the same time, so it may change between two reads. */
 const ATTEMPTS_MAX = 5;
 
 /**
@@ -92,10 +86,7 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
   return { resume, state, repository: 'as-named', revisionBytes: meanRevisionBytes(deltas), writers };
 }
 
-/**
- * Finds the last captured revision if `findByNames` cannot. It is slower, because it also reads the repository's manifests and handles a
- * stream that has lost messages.
- */
+/** Finds the last captured revision if `findByNames` cannot. It is slower, because it reads manifests and handles lost messages. */
 async function findByContent(last: LastEvent | undefined, tools: Tools): Promise<CaptureEnd> {
   const { context, spec, telemetry, memory, writer, signal } = tools;
   const { cluster, logger } = telemetry;

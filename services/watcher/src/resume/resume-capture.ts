@@ -186,10 +186,7 @@ async function checkBeforeWatch(
   return seen;
 }
 
-/**
- * For each kind of evidence that etcd's history has diverged, the sentence that explains it in the error message. The log event has only
- * the kind's id, in its field `evidence`.
- */
+/** The sentence in the error message for each kind of evidence of a fork. The log event has only the id, in its field `evidence`. */
 const EVIDENCE_TEXTS: Record<ForkEvidence, string> = {
   'timeline-begun': 'A newer backup history (timeline) has already begun',
   'cluster-id': 'The cluster id has changed',

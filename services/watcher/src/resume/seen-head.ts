@@ -35,10 +35,7 @@ export class SeenHead {
     this.#aging = this.#last;
   }
 
-  /**
-   * Marks the newest observed revision as due, which means that it should have been uploaded by now, and returns it. The usual delay is
-   * skipped, because a stalled capture will not upload the revision.
-   */
+  /** Marks the newest observed revision as due at once, and returns it, because a stalled capture will not upload it. */
   noteStalled(): SeenRevision | undefined {
     return (this.#due = withHigherRevision(this.#due, this.last));
   }

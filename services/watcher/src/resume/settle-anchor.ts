@@ -117,10 +117,7 @@ async function awaitFirstAnswer(
   }
 }
 
-/**
- * Returns the compact revision with which etcd cancelled the watch.
- * @throws the error that ended the watch, if the cause was not a compaction.
- */
+/** Returns the compact revision with which etcd cancelled the watch. If the watch ended for another reason, it throws that error. */
 function compactRevisionOf(end: WatchEnd): Revision {
   if (end.kind === 'canceled' && end.compactRevision !== undefined && end.compactRevision > 0) {
     return end.compactRevision;
@@ -132,10 +129,7 @@ function compactRevisionOf(end: WatchEnd): Revision {
   });
 }
 
-/**
- * Checks whether the compact revision is below the last captured revision. The compact revision never decreases, so if it is `below` now,
- * it was also below when the watch responded.
- */
+/** Checks whether the compact revision is below the anchor. It never decreases, so `below` also held when the watch responded. */
 async function checkCompaction(watch: CaptureWatch): Promise<'below' | 'reached'> {
   return (await watch.member.readAt(watch.overlap.anchor - 1)) === 'ok' ? 'below' : 'reached';
 }

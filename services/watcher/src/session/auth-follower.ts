@@ -41,10 +41,7 @@ const POLLS_PER_REFUSAL = 20;
 /** Maximum delay between full snapshots while users keep changing. A failed snapshot is also requested again after this time. */
 const FULL_PAUSE_MS_MAX = 300_000;
 
-/**
- * Returns whether etcd's users, roles or authentication setting have changed since the newest full snapshot. Deltas contain no users or
- * roles, so a new snapshot is then due.
- */
+/** Returns whether users, roles or authentication have changed since the newest full snapshot. Deltas do not contain such changes. */
 export function authFullIsDue(current: AuthState, recorded: AuthState): boolean {
   // etcd-ops before 0.4 did not record `authEnabled`, so its snapshot may have been taken before `auth enable`.
   return authDiffers(current, recorded) || (current.authEnabled === true && recorded.authEnabled === undefined);
@@ -65,10 +62,7 @@ export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: 
   return now.memberId === answered.memberId && entryCount >= 0n && entryCount <= (answered.isProposal ? 1n : 0n);
 }
 
-/**
- * Rate-limits the full snapshots that are requested because etcd users have changed. The first snapshot is requested immediately, and the
- * delay grows while users keep changing.
- */
+/** Rate-limits the full snapshots for changed etcd users. The first is immediate, and the delay grows while users keep changing. */
 export class AuthFullPauses {
   readonly #firstMs: number;
   #last: { state: AuthState; atMs: number; pauseMs: number } | undefined;
@@ -123,8 +117,9 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
         if (!answer.isProposal) intervalsToWait = POLLS_PER_METRICS;
       }
       // Read the newest snapshot's state again before acting on a difference, because a snapshot may have been taken since.
-      if (recorded === undefined || authFullIsDue(answer, recorded))
+      if (recorded === undefined || authFullIsDue(answer, recorded)) {
         recorded = await readSnapshotAuth(recorded, options);
+      }
       const isDue = recorded !== undefined && authFullIsDue(answer, recorded);
       await recorder.noteAuth(answer, { isUrgent: isDue, signal });
       if (!isDue || !pauses.admits(answer, monotonicMs(clock))) continue;

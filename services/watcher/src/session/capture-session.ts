@@ -48,10 +48,7 @@ export interface SessionOptions {
   head: ResponseHeader;
   /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
-  /**
-   * Called if the member's history does not continue the captured history. It can throw to stop the watcher from beginning a new timeline
-   * on this connection.
-   */
+  /** Called if the member does not continue the captured history. It can throw to prevent a new timeline on this connection. */
   beforeNewHistory: () => Promise<void>;
   /** Called when etcd's changes are being captured. */
   onWatching: () => void;

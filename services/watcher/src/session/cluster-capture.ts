@@ -35,10 +35,7 @@ export interface ClusterCaptureOptions {
   /** Limits how many captures of this process start at the same time. */
   slots: OpeningSlots;
   budget: MemoryBudget;
-  /**
-   * All clusters of this process share the three rate limiters. `later` is for low-priority work, `authPace` for status requests, and
-   * `pollPace` for the other polls.
-   */
+  /** The rate limiters of all clusters: `later` for low-priority work, `authPace` for status requests, `pollPace` for other polls. */
   later: Pace;
   authPace: Pace;
   authAnswers: AuthAnswers;
@@ -210,10 +207,7 @@ export class ClusterCapture {
     }
   }
 
-  /**
-   * Records etcd's revision once more before stopping. This is needed if capture is paused, because no watch has then reported etcd's most
-   * recent writes.
-   */
+  /** Records etcd's revision once more before stopping, because no watch has reported the latest writes while capture is paused. */
   async #noteLastHead(): Promise<void> {
     const { spec, context, recorder } = this.#options;
     const signal = responseTimeout(LAST_HEAD_TIMEOUT_MS);
@@ -370,10 +364,7 @@ export class ClusterCapture {
     }
   }
 
-  /**
-   * Postpones the next query of etcd's revision if a status response already shows that the member has a leader and that everything is
-   * captured.
-   */
+  /** Postpones the next query of etcd's revision if a status shows that the member has a leader and that everything is captured. */
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;

@@ -79,14 +79,11 @@ export class DurabilityCheck {
     return { captured, durable, cut: delta?.value.ok === true ? delta.value.finishedAt : undefined };
   }
 
-  /**
-   * Checks after a reconnect whether NATS has lost its newest messages. Publishing the next event would also detect the loss, but an idle
-   * cluster has no next event.
-   */
+  /** Checks after a reconnect whether NATS has lost its newest messages. The next event would show it, but an idle cluster has none. */
   async #hasLostTail(): Promise<boolean> {
     const { context, telemetry, writer } = this.#options;
     const { disconnects } = context.bus;
-    // The writer is unusable after a disconnect, until it has checked the stream again.
+    // A usable writer has seen no disconnect. After one, the stream is checked only once.
     if (writer.usable || disconnects === this.#verifiedDisconnects) return false;
     const { lastSequence, messages } = await streamFacts(context.bus, telemetry.cluster);
     if (messages === 0 || lastSequence < writer.lastSequence) return true;
@@ -119,10 +116,7 @@ interface Poll {
   cut: string | undefined;
 }
 
-/**
- * Returns true if uploads are stuck. That means that there were events to upload, and a delta task has succeeded since the previous check,
- * but the uploaded position has not moved.
- */
+/** Returns whether there were events to upload and a delta task has succeeded since, but the uploaded position has not moved. */
 function isStuck(before: Poll, { durable, cut: lastDeltaAt }: Poll): boolean {
   const hasNewDelta = lastDeltaAt !== undefined && lastDeltaAt !== before.cut;
   const isUnmoved = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;

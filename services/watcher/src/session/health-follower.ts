@@ -14,10 +14,7 @@ import type { HealthMetrics } from '../health-metrics.ts';
 import type { Reading } from './cluster-poll.ts';
 import type { MemberTracker } from './member-tracker.ts';
 
-/**
- * The interval between health checks grows by this much for each cluster. In a small fleet, each cluster is checked every few seconds. In a
- * fleet of a thousand clusters, the checks still cause little load.
- */
+/** The interval between health checks grows by this much for each cluster, so that even a thousand clusters cause little load. */
 const PAUSE_MS_PER_CLUSTER = 1_000;
 const PAUSE_MS_MIN = 5_000;
 const PAUSE_MS_MAX = 60_000;
@@ -97,10 +94,7 @@ export class HealthFollower implements Disposable {
     }
   }
 
-  /**
-   * Records the time since which etcd has not responded. A watch on a frozen etcd stays open for a while, so capture alone would detect the
-   * outage late.
-   */
+  /** Records since when etcd has not responded. A watch on a frozen etcd stays open for a while, so capture would notice it late. */
   #noteFailure(error: unknown, at: string): void {
     if (this.#facts === undefined) return;
     // The start of an outage is kept from the first failure. Any other error clears it, because etcd has then responded.

@@ -28,10 +28,7 @@ export interface MemberTrackerOptions {
 const MEMBER_TIMEOUT_MS = 5_000;
 /** The reader of the members is replaced at this age, to refresh the cached quotas and close connections to removed members. */
 const READER_AGE_MS_MAX = 3_600_000;
-/**
- * How long a network partition must last before this daemon gives up the role of the active daemon. This is longer than a member restart or
- * a leader election takes.
- */
+/** How long a partition must last before the active daemon steps down. A member restart or a leader election takes less time. */
 const STEP_DOWN_MS = 30_000;
 
 /**
@@ -61,10 +58,7 @@ export class MemberTracker implements Disposable {
     this.#polled = undefined;
   }
 
-  /**
-   * Queries all members, over connections that stay open between polls.
-   * @throws EtcdOpsError if no information about the cluster is available.
-   */
+  /** Queries all members, over connections that stay open between polls. It throws if nothing is known about the cluster. */
   async read(cluster: EtcdCluster, signal: AbortSignal): Promise<Assessment> {
     const { context, recorder, onWatchedDiverged } = this.#options;
     const nowMs = monotonicMs(context.clock);

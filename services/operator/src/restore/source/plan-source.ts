@@ -166,8 +166,9 @@ function wantedMoment({ revision, time, beforeDelete, beforeDeletePrefix, timeli
   if (revision !== undefined) return { kind: 'revision', revision, ...timelineField };
   if (time !== undefined) return { kind: 'time', timeMs: Date.parse(time), ...timelineField };
   if (beforeDelete !== undefined) return { kind: 'before-delete', key: beforeDelete, ...timelineField };
-  if (beforeDeletePrefix !== undefined)
+  if (beforeDeletePrefix !== undefined) {
     return { kind: 'before-delete-prefix', prefix: beforeDeletePrefix, ...timelineField };
+  }
   return { kind: 'latest', ...timelineField };
 }
 

@@ -88,10 +88,7 @@ function describeWriterToSource(backup: string): string {
   return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as those in restore.source. If you are only practising a restore, delete that EtcdBackup. This task does not save the current state in the backups, so the current data will remain only on the volumes.`;
 }
 
-/**
- * Returns whether a repository has the same bucket and name as the restore's source. Store endpoints are not compared, because one server
- * can have several host names.
- */
+/** Returns whether a repository has the source's bucket and name. Endpoints are not compared, because a server can have several names. */
 function isSource(run: TaskRun, { name, store }: Repository): boolean {
   const source = restoredRepository(run);
   return name === source.name && objectLocation(store, name) === objectLocation(source.store, name);
@@ -124,10 +121,7 @@ export function savesReplacedState(run: TaskRun): boolean {
   return run.task.spec.restore!.source === undefined || !isSource(run, run.cluster());
 }
 
-/**
- * Returns the revision to which the restored data is bumped. It exceeds every revision that clients may have seen, in the source cluster or
- * in the etcd that is being replaced.
- */
+/** Returns the bumped revision. It exceeds every revision that clients may have seen, in the source cluster or in the replaced etcd. */
 export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   const sourcePlan = await findApprovedState(run);
   if (sourcePlan === undefined) {
