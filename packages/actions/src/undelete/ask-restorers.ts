@@ -36,11 +36,12 @@ export async function undeleteOverNats(
   try {
     return await askForUndelete(request, context, write);
   } catch (error) {
+    // An older restorer rejects the id of an accident, so retry with the id of its only deletion. Any other error is thrown again.
     if (request.deletion === undefined) throw error;
     const { bus, cluster } = context.restorers;
     const options = { signal: context.signal ?? new AbortController().signal, onProgress: () => undefined };
-    const list = async () => (await deletedOverNats(bus, { cluster, limit: 0 }, options)).deletions;
-    const deletion = await idForOlderRestorer(request.deletion, error, list);
+    const listDeletions = async () => (await deletedOverNats(bus, { cluster, limit: 0 }, options)).deletions;
+    const deletion = await idForOlderRestorer(request.deletion, error, listDeletions);
     return await askForUndelete({ ...request, deletion }, context, write);
   }
 }
@@ -60,7 +61,7 @@ async function askForUndelete(
   return { ...plan, request, kubeTargets, result: { ...result, returns } };
 }
 
-interface Asking extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' | 'onProgress'> {
+interface AskOptions extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' | 'onProgress'> {
   request: Pick<UndeleteRequest, 'registryPrefix'>;
   write: string | undefined;
 }
@@ -73,7 +74,7 @@ interface Asking extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' |
 export async function askRestorers<Page extends SharedPage>(
   endpoint: 'undelete' | 'rollback',
   schema: z.ZodType<Page>,
-  { request, write, restorers, signal, onProgress }: Asking,
+  { request, write, restorers, signal, onProgress }: AskOptions,
 ) {
   const { bus, cluster, user, onOpening, onAnswer } = restorers;
   const pages = readPages(
@@ -85,12 +86,14 @@ export async function askRestorers<Page extends SharedPage>(
       ...(signal === undefined ? {} : { signal }),
       onProgress: (phase, bytesDone, bytesTotal, { keysDone, keysTotal }) => {
         if (phase === 'pinned' || phase === 'await-claims' || phase === 'await-deletions') return;
+        // These phases have no counters. Of the others, writes count keys, and the phases that open the backups count only bytes.
         if (phase === 'await-backups' || phase === 'await-collector' || phase === 'read-back') onProgress?.({ phase });
         else if (keysDone === undefined || keysTotal === undefined) onOpening?.(phase, bytesDone, bytesTotal);
         else onProgress?.({ phase: 'write', keysDone, keysTotal, bytesDone, bytesTotal });
       },
     },
   );
+  // The fields with an underscore are dropped, because a local result does not have them.
   const {
     read: _read,
     next: _next,
@@ -100,15 +103,15 @@ export async function askRestorers<Page extends SharedPage>(
     moment,
     plan,
     ...answer
-  } = await joined(pages).finally(onAnswer);
+  } = await joinPages(pages).finally(onAnswer);
   if (moment === undefined || plan === undefined) {
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', {
       message: 'The response of the restorer service contains no undelete plan',
     });
   }
-  const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...others } = answer;
+  const { present = 0, leftOut, changedMeanwhile, registryPrefixes: reportedPrefixes, ...others } = answer;
   // Version 0.2 of the restorer service uses the key prefixes from the request, and does not return them.
-  const registryPrefixes = named ?? request.registryPrefix ?? [REGISTRY_PREFIX];
+  const registryPrefixes = reportedPrefixes ?? request.registryPrefix ?? [REGISTRY_PREFIX];
   // A response contains only the keys. The kind, namespace and name of each object are derived from its key.
   const withObject = <Entry extends { key: string }>(entry: Entry) => {
     const key = keyBytes(entry.key);
@@ -127,7 +130,7 @@ export async function askRestorers<Page extends SharedPage>(
 }
 
 /** Joins the pages of a response. Lists are concatenated across pages. Every other field appears on only one page. */
-async function joined<Page extends object>(pages: AsyncIterable<Page>): Promise<Page> {
+async function joinPages<Page extends object>(pages: AsyncIterable<Page>): Promise<Page> {
   const fields: Record<string, unknown> = {};
   for await (const page of pages) {
     for (const [name, value] of Object.entries(page)) {

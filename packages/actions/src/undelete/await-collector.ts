@@ -31,31 +31,32 @@ export async function collectorPause(
   steps: readonly Step[],
   { encryption, signal, onProgress, clock = systemClock }: Context,
 ): Promise<(stage: number) => Promise<void>> {
-  let pauseAfter = await firstEndangeredStage(steps, encryption);
+  let pauseAfterStage = await firstEndangeredStage(steps, encryption);
   return async (stage) => {
-    if (stage <= pauseAfter) return;
-    pauseAfter = Infinity;
+    if (stage <= pauseAfterStage) return;
+    pauseAfterStage = Infinity; // Pause only once.
     onProgress?.({ phase: 'await-collector' });
     await clock.sleep(NEW_KIND_MS, signal);
   };
 }
 
+/** Returns the first stage with an object of a restored kind that has both owners and dependents, or Infinity if there is none. */
 async function firstEndangeredStage(steps: readonly Step[], encryption: Context['encryption']): Promise<number> {
-  const newKinds = new Set(
+  const createdCrdKeys = new Set(
     steps
       .filter(
         ({ object, expectedModRevision }) => object?.kind === 'CustomResourceDefinition' && expectedModRevision === 0,
       )
       .map(({ key }) => key.toString('latin1')),
   );
-  if (newKinds.size === 0) return Infinity;
+  if (createdCrdKeys.size === 0) return Infinity;
   const objects = steps.flatMap(({ key, value, object, stage }) => {
     const lifecycle = readLifecycle(encryption?.open(key, value) ?? value);
     if (object === undefined || lifecycle === undefined) return [];
-    return [{ ...lifecycle, stage, isOfNewKind: newKinds.has(definitionKeyOf(object) ?? '') }];
+    return [{ ...lifecycle, stage, isOfNewKind: createdCrdKeys.has(definitionKeyOf(object) ?? '') }];
   });
-  const owners = new Set(objects.flatMap(({ ownerUids }) => ownerUids));
+  const allOwnerUids = new Set(objects.flatMap(({ ownerUids }) => ownerUids));
   return objects
-    .filter(({ isOfNewKind, uid, ownerUids }) => isOfNewKind && ownerUids.length > 0 && owners.has(uid))
+    .filter(({ isOfNewKind, uid, ownerUids }) => isOfNewKind && ownerUids.length > 0 && allOwnerUids.has(uid))
     .reduce((first, { stage }) => Math.min(first, stage), Infinity);
 }

@@ -33,8 +33,9 @@ export async function findBlockedNamespaces(
 ): Promise<Pick<UndeleteResult, 'heldNamespaces'>> {
   const blocked: NonNullable<UndeleteResult['heldNamespaces']> = [];
   for (const name of names.slice(0, NAMESPACES_MAX)) {
-    const own = saved.keys.flatMap(({ location }) => (location?.namespace === name ? [location] : []));
-    const likelyKinds = [...new Map(own.map((one) => [one.kindPrefix, one])).values()];
+    const savedLocations = saved.keys.flatMap(({ location }) => (location?.namespace === name ? [location] : []));
+    const likelyKinds = [...new Map(savedLocations.map((one) => [one.kindPrefix, one])).values()];
+    // The namespace belongs to the first API server (key prefix) that has it.
     for (const root of saved.registryPrefixes.map(normalPrefix)) {
       const namespace = await live.namespace(`${root}/namespaces/${name}`, name);
       if (namespace === undefined) continue;
@@ -69,6 +70,7 @@ export function objectsInEtcd(store: ReadableStore, encryption: UndeleteOptions[
 }
 
 export function objectsThroughApi(api: ObjectApi): LiveObjects {
+  // `refusalInPlan` rethrows any error that is not a refusal by the API server. A refused object counts as absent.
   const get = <Answer extends object>(path: string): Promise<Answer | undefined> =>
     api.get<Answer>(path).catch((error: unknown) => void refusalInPlan(error));
   const versionOf = async (group: string): Promise<string | undefined> =>

@@ -8,10 +8,7 @@ const LISTED_MAX = 20;
 const MESSAGE_LENGTH_MAX = 400;
 /** The tolerance for event times, which are in whole seconds and come from the clock of another host. */
 const CLOCK_SLACK_MS = 5_000;
-/**
- * Matches admission errors that the user has to fix. Other errors are transient, such as a service account that the API server has not seen
- * yet.
- */
+/** Matches admission errors that the user must fix. Others are transient, such as a service account that is not visible yet. */
 const LASTING_REFUSAL = /webhook|exceeded quota|PodSecurity|AdmissionPolicy/;
 
 /** Finds restored workloads whose pods are rejected by admission, by reading the `FailedCreate` events since `sinceMs`. */
@@ -24,8 +21,12 @@ export async function blockedWorkloads(
     object && WORKLOADS.has(object.kind) ? { key, ...object } : [],
   );
   const blocked: NonNullable<UndeleteResult['blockedWorkloads']> = [];
-  for (const [namespace = '', own] of [...Map.groupBy(workloads, (one) => one.namespace)].slice(0, LISTED_MAX)) {
-    const kindPrefix = own[0]!.kindPrefix.replace(/(?<=\/)[^/]+\/$/, 'events/');
+  for (const [namespace = '', ofNamespace] of [...Map.groupBy(workloads, (one) => one.namespace)].slice(
+    0,
+    LISTED_MAX,
+  )) {
+    // Replace the last path segment: `/registry/deployments/` becomes `/registry/events/`.
+    const kindPrefix = ofNamespace[0]!.kindPrefix.replace(/(?<=\/)[^/]+\/$/, 'events/');
     // Errors are ignored. The objects are already restored, so a user without permission to read events only misses this hint.
     const events = await orError(() => live.list({ plural: 'events', group: '', kindPrefix }, namespace));
     const refusals = (Array.isArray(events) ? events : [])
@@ -36,7 +37,7 @@ export async function blockedWorkloads(
           LASTING_REFUSAL.test(textIn(message)) &&
           Date.parse(textIn(lastTimestamp)) >= sinceMs - CLOCK_SLACK_MS,
       );
-    for (const { key, kind, name } of own) {
+    for (const { key, kind, name } of ofNamespace) {
       const event = refusals.find((one) => workloadOf(one) === `${kind}/${name}`);
       if (event !== undefined) {
         blocked.push({ key: keyText(key), message: textIn(event['message']).slice(0, MESSAGE_LENGTH_MAX) });
@@ -46,6 +47,7 @@ export async function blockedWorkloads(
   return blocked.length === 0 ? {} : { blockedWorkloads: blocked.slice(0, LISTED_MAX) };
 }
 
+/** Returns `Kind/name` of an event's workload. The ReplicaSet `web-5d4f` stands for `Deployment/web`. */
 function workloadOf(event: JsonObject): string {
   const { kind, name } = objectIn(event['involvedObject']);
   return kind === 'ReplicaSet'

@@ -15,7 +15,7 @@ export interface SeenRevision {
   seenMs: number;
 }
 
-interface Observing {
+interface ObserveOptions {
   store: Pick<TargetStore, 'read'>;
   signal: AbortSignal | undefined;
   /** A revision that was read earlier. If no key was written after that revision, the watch is shortened by the time since the read. */
@@ -28,12 +28,12 @@ interface Observing {
  */
 export async function keysThatChange<Step extends GuardedKey>(
   steps: readonly Step[],
-  { store, signal, since }: Observing,
+  { store, signal, since }: ObserveOptions,
 ): Promise<Step[]> {
   if (steps.length === 0) return [];
-  const isAtRest =
+  const isUnchangedSince =
     since !== undefined && steps.every(({ expectedModRevision }) => expectedModRevision <= since.revision);
-  const observedMs = isAtRest ? performance.now() - since.seenMs : 0;
+  const observedMs = isUnchangedSince ? performance.now() - since.seenMs : 0;
   if (observedMs < OBSERVED_MS) await systemClock.sleep(OBSERVED_MS - observedMs, signal);
   const live = await store.read(steps.map(({ key }) => key));
   return steps.filter(
@@ -42,15 +42,21 @@ export async function keysThatChange<Step extends GuardedKey>(
 }
 
 /** Returns whether a key was written repeatedly after a revision, which distinguishes a slow heartbeat from a single edit. */
-export async function keepsChanging(step: GuardedKey, since: number, { keys }: TargetCluster): Promise<boolean> {
+export async function keepsChanging(
+  step: GuardedKey,
+  sinceRevision: number,
+  { keys }: TargetCluster,
+): Promise<boolean> {
   let revision = step.expectedModRevision;
   try {
+    // Walk back through the versions of the key. The current version counts as the first write.
     for (let writes = 1; writes < HEARTBEAT_WRITES; writes++) {
       const [before] = await keys.read([step.key], revision - 1);
-      if (before === undefined || before.modRevision <= since) return false;
+      if (before === undefined || before.modRevision <= sinceRevision) return false;
       revision = before.modRevision;
     }
   } catch (error) {
+    // If the earlier versions are compacted, the writes cannot be counted, and the key is assumed to be in use.
     if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;
   }
   return true;

@@ -25,23 +25,22 @@ interface ChoosingContext extends ReadKeysContext {
  * the default is the revision before the newest deletion of these keys.
  *
  * If the backups are only full snapshots without deltas, the deletion usually happened after the newest snapshot. The last revision in that
- * snapshot (`end`) is therefore used if it has keys that are missing from the cluster. Otherwise the earlier revisions in the snapshot are
- * searched.
- * @throws EtcdOpsError the errors of `readSavedKeys`.
+ * snapshot is therefore used if it has keys that are missing from the cluster. Otherwise its earlier revisions are searched.
  */
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
-  const isNamed = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
-  if (isNamed) return await readSavedKeys(request, context);
+  const namesRevision = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
+  if (namesRevision) return await readSavedKeys(request, context);
   if (!(await hasOnlySnapshots(context))) {
     return (await awaitDeletion(request, context)) ?? (await readSavedKeys(request, context));
   }
-  const end = await readNewestState(request, context);
-  if (end !== undefined && (await predatesLoss(end, request, context))) return end;
+  const newest = await readNewestState(request, context);
+  if (newest !== undefined && (await predatesLoss(newest, request, context))) return newest;
   try {
     return await readSavedKeys(request, context);
   } catch (error) {
+    // Only a search that found no deletion at all falls back to the end of the snapshot.
     if (!isEtcdOpsError(error) || error.facts['deletions'] !== 0) throw error;
-    if (end !== undefined) return end;
+    if (newest !== undefined) return newest;
     throw context.backups.isFile === true ? notInFile(error) : error;
   }
 }
@@ -51,21 +50,25 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
  * The wait is needed with an API server, which cannot report recent deletions. Without it, an earlier deletion in the backups could be
  * undone by mistake. If the caller cannot wait, the newest backup is used, which is enough to find the volumes whose disks are about to be
  * erased.
+ * @returns the keys in the newest backup if the caller cannot wait. Otherwise undefined, and the caller then searches for the deletion.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE if no new backups of this cluster arrive.
  */
 async function awaitDeletion(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
   const { api, backups, encryption, isCopy = false, skipsWait = false } = context;
   if (api === undefined || isCopy || request.timeline !== undefined) return undefined;
   for (let waits = 0; waits < WAITS_MAX; waits++) {
-    const end = await readNewestState({ ...request, allowOlder: true }, context);
-    if (end === undefined) return undefined;
-    const { moment, registryPrefixes } = end;
+    const newest = await readNewestState({ ...request, allowOlder: true }, context);
+    if (newest === undefined) return undefined;
+    const { moment, registryPrefixes } = newest;
     const uids = await clusterUidsAt(api, { moment, root: registryPrefixes[0]!, encryption });
-    const lost = uids?.backups === uids?.live ? await firstLostObject(api, await lastingKeys(end, request)) : undefined;
+    // Different uids mean that the backups are of another cluster. `uids` is undefined if they cannot be compared.
+    const mayBeSameCluster = uids?.backups === uids?.live;
+    const lost = mayBeSameCluster ? await firstLostObject(api, await lastingKeys(newest, request)) : undefined;
     if (lost === undefined) return undefined;
-    if (skipsWait) return end;
+    if (skipsWait) return newest;
     const timeline = (await backups.repository(true))!.inventory.timelines.at(-1)!;
     if (await backupsReach(moment.facts.revision + 1, { history: { timeline } }, context)) continue;
+    // No newer backup has arrived. That is an error only if the backups are known to be of this cluster.
     if (uids === undefined) return undefined;
     throw deletedAfterBackups(lost, moment.facts.revision);
   }
@@ -103,13 +106,13 @@ function askedKeys({ keys }: SavedKeys, { namespace, kind, objectName, selector 
  * as deleted, so that repeating the command chooses the same point in time.
  */
 async function predatesLoss(
-  end: SavedKeys,
+  newest: SavedKeys,
   request: UndeleteRequest,
   { cluster, api, isCopy = false }: ChoosingContext,
 ): Promise<boolean> {
-  const lasting = await lastingKeys(end, request);
+  const lasting = await lastingKeys(newest, request);
   if (isCopy || (cluster ?? api) === undefined) return lasting.length > 0;
-  if (api === undefined) return await lacksKey(cluster!, lasting, request);
+  if (api === undefined) return await hasLostKey(cluster!, lasting, request);
   // An object that cannot be compared may have been deleted. The plan then reports why it is left out.
   const { leftOut } = portableObjects(lasting, { generated: false });
   return (
@@ -119,16 +122,17 @@ async function predatesLoss(
 }
 
 /** Returns the selected keys, except keys that are deleted automatically. Returns no keys if their namespace was already being deleted. */
-async function lastingKeys(end: SavedKeys, request: UndeleteRequest): Promise<DecodedKey[]> {
+async function lastingKeys(newest: SavedKeys, request: UndeleteRequest): Promise<DecodedKey[]> {
   const lasting: DecodedKey[] = [];
-  for (const one of askedKeys(end, request)) {
-    if (!isRemovedAutomatically((await end.moment.get(one.key))!, end.registryPrefixes)) lasting.push(one);
+  for (const one of askedKeys(newest, request)) {
+    if (!isRemovedAutomatically((await newest.moment.get(one.key))!, newest.registryPrefixes)) lasting.push(one);
     else if (one.location?.kind === 'Namespace' && request.namespace !== undefined) return [];
   }
   return lasting;
 }
 
-async function lacksKey(
+/** Returns whether etcd has deleted or recreated one of the keys, or is deleting it. With `overwrite`, any change counts. */
+async function hasLostKey(
   { store }: TargetCluster,
   keys: readonly DecodedKey[],
   { overwrite = false }: UndeleteRequest,
@@ -143,6 +147,7 @@ async function lacksKey(
   });
 }
 
+/** Returns the key of the first object that is gone, recreated or being deleted. With `overwrite`, any change counts. */
 async function firstLostObject(
   api: ObjectApi,
   keys: readonly DecodedKey[],
@@ -151,6 +156,7 @@ async function firstLostObject(
   for (const one of portableObjects(keys, { generated: false }).objects) {
     const path = objectPath(textIn(one.manifest['apiVersion']), one.location);
     const current = await api.get<ServedObject>(path).catch(refusalInPlan);
+    // The API server refused the read, so it is unknown whether the object exists.
     if (current instanceof Error) {
       if (countsRefused) return one.key;
       continue;

@@ -5,10 +5,7 @@ import type { IncompleteCode } from './missing-keys.ts';
 import type { EtcdPlan } from './etcd-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 
-/**
- * The length of the hash in the token that confirms a plan. The token has 64 hex digits: the hash, followed by the cluster's revision at
- * the time of planning.
- */
+/** The token that confirms a plan has 64 hex digits: a hash, followed by the cluster's revision at the time of planning. */
 const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
@@ -51,11 +48,12 @@ export async function stepsOfBusyKeys<Step extends GuardedKey>(
 ): Promise<Step[]> {
   if (plan.confirmation.slice(0, HASH_DIGITS) !== confirmation.slice(0, HASH_DIGITS)) throw planOutdated(code);
   const approvedRevision = Number.parseInt(confirmation.slice(HASH_DIGITS), 16);
-  const changed = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > approvedRevision);
-  for (const step of changed) {
+  const changedSinceApproval = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > approvedRevision);
+  // A key that was edited only once or twice since the restored revision is not a heartbeat, so the user must see a new plan.
+  for (const step of changedSinceApproval) {
     if (!(await keepsChanging(step, plan.result.revision, cluster))) throw planOutdated(code);
   }
-  return changed;
+  return changedSinceApproval;
 }
 
 /**
@@ -63,16 +61,20 @@ export async function stepsOfBusyKeys<Step extends GuardedKey>(
  * @throws EtcdOpsError UNDELETE_INCOMPLETE if the plan differs from the approved plan in any other way.
  */
 export async function withoutBusyKeys(plan: EtcdPlan, confirmation: string, cluster: TargetCluster): Promise<EtcdPlan> {
-  const changed = new Set(await stepsOfBusyKeys(plan, confirmation, cluster));
-  const skipped = new Set([...changed].map(({ key }) => keyText(key)));
+  const busySteps = new Set(await stepsOfBusyKeys(plan, confirmation, cluster));
+  const busyKeys = new Set([...busySteps].map(({ key }) => keyText(key)));
   const { returns, leftOut } = plan.result;
-  const busy = returns
-    .filter(({ key }) => skipped.has(key))
+  const leftOutAsBusy = returns
+    .filter(({ key }) => busyKeys.has(key))
     .map(({ key, kind, namespace, name }) => ({ key, kind, namespace, name, reason: 'busy' }));
   return {
     ...plan,
-    steps: plan.steps.filter((step) => !changed.has(step)),
-    result: { ...plan.result, returns: returns.filter(({ key }) => !skipped.has(key)), leftOut: [...leftOut, ...busy] },
+    steps: plan.steps.filter((step) => !busySteps.has(step)),
+    result: {
+      ...plan.result,
+      returns: returns.filter(({ key }) => !busyKeys.has(key)),
+      leftOut: [...leftOut, ...leftOutAsBusy],
+    },
   };
 }
 

@@ -17,9 +17,9 @@ export async function withDeletionsElsewhere(
 ): Promise<SavedKeys> {
   const { otherRegistries: others = [], moment } = saved;
   if (others.length === 0 || namespaces.length === 0) return saved;
-  const keyOf = (prefix: string, name: string): string => `${prefix}/namespaces/${name}`;
+  const namespaceKey = (prefix: string, name: string): string => `${prefix}/namespaces/${name}`;
   const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
-  const keys = prefixes.flatMap((prefix) => namespaces.map((name) => keyOf(prefix, name)));
+  const keys = prefixes.flatMap((prefix) => namespaces.map((name) => namespaceKey(prefix, name)));
   /** Maps each deleted namespace to whether it is still gone, that is, whether it has not been written since. */
   const isGone = new Map<string, boolean>();
   const wanted = new Set(keys);
@@ -32,15 +32,16 @@ export async function withDeletionsElsewhere(
         onChange: ({ key, revision, isTombstone, put }) => {
           if (!wanted.has(key) || revision <= moment.facts.revision) return;
           const isDeletion = isTombstone || hasDeletionTimestamp(put().value);
+          // A write matters only after a deletion, where it means that the namespace was created again.
           if (isDeletion || isGone.has(key)) isGone.set(key, isDeletion);
         },
       },
       context,
     ),
   );
-  const untouched = namespaces.filter((name) => !isGone.has(keyOf(REGISTRY_PREFIX, name)));
+  const notDeletedInDefault = namespaces.filter((name) => !isGone.has(namespaceKey(REGISTRY_PREFIX, name)));
   const otherRegistries = others.map(({ prefix }) => {
-    const deleted = untouched.filter((name) => isGone.get(keyOf(prefix, name)) === true);
+    const deleted = notDeletedInDefault.filter((name) => isGone.get(namespaceKey(prefix, name)) === true);
     return { prefix, ...(deleted.length > 0 && { deleted }) };
   });
   return { ...saved, otherRegistries };

@@ -34,11 +34,20 @@ export interface Repair {
 }
 
 /** The request fields that make an undelete restore only a part of an accident, or restore it to another location. */
-const PARTIAL = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'toPrefix', 'toNamespace'] as const;
+const NARROWING_FIELDS = [
+  'keys',
+  'prefix',
+  'namespace',
+  'kind',
+  'objectName',
+  'selector',
+  'toPrefix',
+  'toNamespace',
+] as const;
 /** The reasons for leaving out a key that no undelete would restore, because its owner creates or expires it. */
-const NOT_NEEDED = new Set(['generated', 'ephemeral', 'event', 'allocation', 'lease', 'held', 'finished']);
+const NEVER_RESTORED_REASONS = new Set(['generated', 'ephemeral', 'event', 'allocation', 'lease', 'held', 'finished']);
 /** An object of these kinds may be created again without its data or its labels, so it is not enough that its key exists. */
-const NEEDS_REPAIR = new Set<string | undefined>(['PersistentVolumeClaim', 'Node']);
+const KINDS_WITH_STATE = new Set<string | undefined>(['PersistentVolumeClaim', 'Node']);
 /** The longest pause between deletions that add up to one alarm. */
 const SUM_GAP_MS = 60_000;
 const KEYS_PER_READ = 100;
@@ -46,7 +55,9 @@ const TIMEOUT_MS = 30_000;
 
 /** Returns the id of the deletion whose whole accident the request restores in place. */
 export function wholeDeletionOf(request: UndeleteRequest): string | undefined {
-  return PARTIAL.every((name) => request[name] === undefined) ? partOfAccidentId(request.deletion ?? '') : undefined;
+  return NARROWING_FIELDS.every((name) => request[name] === undefined)
+    ? partOfAccidentId(request.deletion ?? '')
+    : undefined;
 }
 
 /** Ends the alarms that an undelete or a rollback has made obsolete. Errors are ignored, because the store may be read-only to the user. */
@@ -73,8 +84,7 @@ interface AlarmContext {
 
 /**
  * Ends the alarm of a pin if its keys exist again in the backed-up cluster.
- * @returns true if the alarm has ended, and otherwise one of the keys that it still waits for, if any is known.
- * @throws EtcdOpsError ETCD_..., STORE_..., IDENTITY_MISSING, CANCELLED.
+ * @returns true if the alarm has ended. Otherwise it stays open, and `missing` is a key that it still waits for, if one is known.
  */
 export async function endAlarm(pin: PinRecord, context: AlarmContext): Promise<true | { missing?: string }> {
   const { repository, cluster, signal } = context;
@@ -85,27 +95,30 @@ export async function endAlarm(pin: PinRecord, context: AlarmContext): Promise<t
   return true;
 }
 
+/** Decides whether an alarm can end, without writing anything. It returns true for yes, and `{}` or `{ missing }` for no. */
 async function judgeAlarm(pin: PinRecord, context: AlarmContext): ReturnType<typeof endAlarm> {
   const { repository, cluster, repair = { written: [], leftOut: [] }, signal } = context;
-  const isWhole = repair.whole === pin.deletion;
-  if (isWhole && repair.written.length > 0) return true;
+  const isSuggestedCommand = repair.whole === pin.deletion;
+  if (isSuggestedCommand && repair.written.length > 0) return true;
   const { store, inventory, identities } = repository;
   const timeline = inventory.timelines.find((one) => one.timeline === pin.timeline);
   const revision = revisionOfId(pin.deletion!);
   if (timeline === undefined || revision === undefined) return {};
   const found = await findDeletionAt(store, inventory, revision, { timeline, identities, signal });
-  if (found === undefined || (found.isCutOff && !isWhole)) return {};
+  // If the revisions after the deletion cannot be read, more keys may have been deleted than can be checked.
+  if (found === undefined || (found.isCutOff && !isSuggestedCommand)) return {};
   const newest = inventory.timelines.at(-1)!;
-  const isRestored =
+  // A restore of the whole cluster brings keys back with their old create revisions.
+  const wasClusterRestored =
     newest.timeline > pin.timeline || (newest.fulls.at(-1)?.manifest.origins?.at(-1)?.startsAt ?? 0) > pin.revision;
   const written = new Set(repair.written.map(({ key }) => key));
-  const skipped = new Set(repair.leftOut.flatMap(({ key, reason }) => (NOT_NEEDED.has(reason) ? key : [])));
+  const skipped = new Set(repair.leftOut.flatMap(({ key, reason }) => (NEVER_RESTORED_REASONS.has(reason) ? key : [])));
   const isBack = ({ key, began, object }: Removal, live: LiveKey | undefined): boolean => {
     if (live === undefined || (object !== undefined && hasDeletionTimestamp(live.value))) return false;
     if (written.has(latin1KeyText(key))) return true;
     // An older key is in a copy of the cluster from before the deletion, or is still waiting for its finalizers.
-    if ((live.createRevision ?? 0) <= began && !isRestored) return false;
-    return isWhole || !NEEDS_REPAIR.has(object?.location.kind);
+    if ((live.createRevision ?? 0) <= began && !wasClusterRestored) return false;
+    return isSuggestedCommand || !KINDS_WITH_STATE.has(object?.location.kind);
   };
   const awaited = awaitedRemovals(found, pin).filter(({ key }) => !skipped.has(latin1KeyText(key)));
   for (let start = 0; start < awaited.length; start += KEYS_PER_READ) {
@@ -115,21 +128,23 @@ async function judgeAlarm(pin: PinRecord, context: AlarmContext): ReturnType<typ
       isBack(one, live.get(one.key)) ? 'back' : 'missing',
     );
     // The suggested command has already found that nothing is left to write, so one key is enough to show that this is the right cluster.
-    if (isWhole && back.length > 0) return true;
-    if (!isWhole && missing.length > 0) return { missing: missing[0]!.key };
+    if (isSuggestedCommand && back.length > 0) return true;
+    if (!isSuggestedCommand && missing.length > 0) return { missing: missing[0]!.key };
   }
-  return isWhole || awaited.length === 0 ? {} : true;
+  // The suggested command found no key that is back. In the other case, no key is missing, which counts only if any was checked.
+  return isSuggestedCommand || awaited.length === 0 ? {} : true;
 }
 
 /** Returns the removed keys that must exist again. Objects that controllers create are left out, because they may return under other names. */
 function awaitedRemovals(found: LocatedDeletion, pin: PinRecord): Removal[] {
   const isAwaited = ({ object }: Removal): boolean =>
     object === undefined ||
-    NEEDS_REPAIR.has(object.location.kind) ||
+    KINDS_WITH_STATE.has(object.location.kind) ||
     !(object.isRoutine || object.ownerUids.length > 0 || isCleanedUp(object.location));
   return coveredDeletions(found).flatMap((deletion) =>
     deletion.removals
       .map(({ removal }) => removal)
+      // Of the other deletions, only keys that existed at the pinned revision count.
       .filter((removal) => isAwaited(removal) && (deletion === found.deletion || removal.created <= pin.revision)),
   );
 }
@@ -140,7 +155,8 @@ function awaitedRemovals(found: LocatedDeletion, pin: PinRecord): Removal[] {
  */
 function coveredDeletions({ deletion, accident, neighbours }: LocatedDeletion): ListedDeletion[] {
   const keysMin = Math.min(deletion.removals.length, ALARM_DEFAULTS.keysMin);
-  const covered = new Set(accident.filter((part) => scopeOfDeletion(part) !== '' || part.removals.length >= keysMin));
+  const isPartOfAlarm = (part: ListedDeletion) => scopeOfDeletion(part) !== '' || part.removals.length >= keysMin;
+  const covered = new Set(accident.filter(isPartOfAlarm));
   covered.add(deletion);
   const beganMs = deletion.time?.ms ?? 0;
   let endMs = deletion.endMs ?? beganMs;

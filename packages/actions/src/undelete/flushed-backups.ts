@@ -24,34 +24,36 @@ export function flushedBackups(
   const flushNow = () => flush({ timeoutMs: FLUSH_MS_MAX });
   const readWarnings = async (repository: BackupRepository, unstored?: UnstoredChanges) =>
     unstoredWarnings({ ...repository, unstored }, await readWriterRecords(repository));
-  const findMissing = async () => {
+  // Returns undefined if the flush reports no missing changes, or if the backups are not a repository.
+  const flushAndFindWarnings = async () => {
     const unstored = await flushNow();
     const repository = unstored && (await backups.repository(false));
     return repository && (await readWarnings(repository, unstored));
   };
+  // `warned` and `flushWarnings` keep their promises, so that the warning and the first flush each happen only once.
   let warned: Promise<void> | undefined;
   const warnAll = async (warnings: Warning[] | Promise<Warning[]>): Promise<void> => {
     for (const warning of await warnings) warn?.(warning);
   };
-  let missingWarnings: ReturnType<typeof findMissing> | undefined;
+  let flushWarnings: ReturnType<typeof flushAndFindWarnings> | undefined;
   return {
     ...backups,
     flush: flushNow,
     async open(point) {
-      const warnings = (await (missingWarnings ??= findMissing())) ?? [];
+      const warnings = (await (flushWarnings ??= flushAndFindWarnings())) ?? [];
       const opened = await backups.open(point).catch((error: unknown) => {
         throw explainByUnstored(error, warnings);
       });
       const { timeline, revision } = opened.facts;
-      const isNewest = warnings.some(({ facts }) => facts.timeline === timeline && facts.revision === revision);
-      if (isNewest) await (warned ??= warnAll(warnings));
+      const opensNewestState = warnings.some(({ facts }) => facts.timeline === timeline && facts.revision === revision);
+      if (opensNewestState) await (warned ??= warnAll(warnings));
       return opened;
     },
     async repository(isForSearch) {
-      const known = await (missingWarnings ??= findMissing());
+      const warningsOfFlush = await (flushWarnings ??= flushAndFindWarnings());
       const repository = await backups.repository(isForSearch);
       if (isForSearch && repository !== undefined && warn !== undefined) {
-        await (warned ??= warnAll(known ?? readWarnings(repository)));
+        await (warned ??= warnAll(warningsOfFlush ?? readWarnings(repository)));
       }
       return repository;
     },

@@ -12,10 +12,7 @@ interface ChangeReader {
   isDone?: () => boolean;
 }
 
-/**
- * Reads the changes to some keys after the revision being restored, oldest first. They come from the backups, and then from the cluster's
- * own history.
- */
+/** Reads the changes to some keys after the restored revision, oldest first: from the backups, and then from the cluster's history. */
 export async function readLaterChanges(
   saved: SavedKeys,
   { keys, onChange, isDone = () => false }: ChangeReader,
@@ -23,20 +20,27 @@ export async function readLaterChanges(
 ): Promise<void> {
   const repository = await backups.repository(false);
   if (repository === undefined) return;
-  const names = keys.toSorted();
-  const range = { from: Buffer.from(names[0]!, 'latin1'), to: keyAfter(Buffer.from(names.at(-1)!, 'latin1')) };
+  const sortedKeys = keys.toSorted();
+  const range = {
+    from: Buffer.from(sortedKeys[0]!, 'latin1'),
+    to: keyAfter(Buffer.from(sortedKeys.at(-1)!, 'latin1')),
+  };
   // Each key is restored from the revision before its own deletion, so reading starts at the oldest of these revisions.
   const since = Math.min(saved.moment.facts.revision, ...(saved.deletions ?? []).map(({ revision }) => revision));
   const { store, inventory, identities } = repository;
   const { timeline } = saved.moment.facts;
-  await using newest = new BackupHistory(store, inventory, { identities, signal });
-  await using ofSaved = new BackupHistory(store, inventory, { timeline, identities, signal });
-  const history = newest.timelineOf(since) === ofSaved.timelineOf(since) ? newest : ofSaved;
+  await using ofNewestTimeline = new BackupHistory(store, inventory, { identities, signal });
+  await using ofSavedTimeline = new BackupHistory(store, inventory, { timeline, identities, signal });
+  // Follow the newest timeline if it descends from the restored revision. Only then does the cluster's history continue the backups.
+  const history =
+    ofNewestTimeline.timelineOf(since) === ofSavedTimeline.timelineOf(since) ? ofNewestTimeline : ofSavedTimeline;
+  // `segments()` lists the newest segment first.
   for (const segment of history.segments().toReversed()) {
     if (segment.to > since && !isDone()) await segment.changes(range, onChange);
   }
-  const head = history === newest && !isDone() ? await cluster?.head() : undefined;
+  const head = history === ofNewestTimeline && !isDone() ? await cluster?.head() : undefined;
   if (head === undefined || head.revision <= history.newest) return;
+  // The history of another cluster says nothing about these keys.
   if (!clusterIdsOf(repository, timeline).includes(head.clusterId)) return;
   await (await cluster!.history(history.newest, head.revision, range))?.changes(range, onChange);
 }

@@ -46,6 +46,7 @@ export function missingKeys({
     ...leftOut.filter((one) => !isHarmless(one)).map(({ key }) => key),
     ...claims.filter((one) => isDataLost(one) || one.data === 'deleting').map(({ key }) => key),
     ...replacedClaims.map(({ key }) => key),
+    // A volume that had been released may have lost its disk, even if it is bound again.
     ...volumes
       .filter(({ state, isBound = state === 'bound', wasReleased }) => !isBound || wasReleased === true)
       .map(({ key }) => key),
@@ -55,6 +56,7 @@ export function missingKeys({
     ...changedMeanwhile,
     ...vanished.filter(({ generated }) => generated !== true).map(({ key }) => key),
     ...changedAgain.map(({ key }) => key),
+    // A key whose lease got a guessed TTL is not restored exactly.
     ...returns.filter(({ guessedTtlSeconds }) => guessedTtlSeconds !== undefined).map(({ key }) => key),
   ];
   return [...new Set(keys)];
@@ -103,7 +105,8 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
     });
     return new EtcdOpsError(code, { message, remedy });
   }
-  const [object, finalizers] = [keyNamer(result)(blocked.holders[0]!.key), blocked.holders[0]!.finalizers.join(', ')];
+  const holder = blocked.holders[0]!;
+  const [object, finalizers] = [keyNamer(result)(holder.key), holder.finalizers.join(', ')];
   const remedy = {
     en: `${object} blocks the deletion of ${blocked.name} with the finalizer ${finalizers}. Wait for the controller of that finalizer to finish, or remove the finalizer, and then run the command again.`,
     zh: `${object} 的 finalizer ${finalizers} 阻止了 ${blocked.name} 的删除。请等其控制器处理完毕或移除该 finalizer，然后重新执行本命令。`,
@@ -139,8 +142,8 @@ function diskFailure(
   { volumes = [], replacedClaims = [] }: Pick<UndeleteResult, 'volumes' | 'replacedClaims'>,
   code: IncompleteCode,
 ): EtcdOpsError | undefined {
-  const doubtful = volumes.filter(({ wasReleased }) => wasReleased === true);
-  const names = (replacedClaims.length > 0 ? replacedClaims : doubtful)
+  const releasedVolumes = volumes.filter(({ wasReleased }) => wasReleased === true);
+  const names = (replacedClaims.length > 0 ? replacedClaims : releasedVolumes)
     .slice(0, NAMED_MAX)
     .map(({ key }) => key)
     .join(', ');

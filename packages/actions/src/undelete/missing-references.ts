@@ -6,7 +6,7 @@ import type { UndeleteResult } from './undelete-result.ts';
 /** The maximum number of missing references to list, because the list must fit into one NATS message. */
 const LISTED_MAX = 200;
 
-interface Written {
+interface PlannedWrite {
   key: Buffer;
   object: ObjectLocation | undefined;
   /** The value to write. Undefined means that the key is deleted. */
@@ -23,20 +23,22 @@ interface Target extends Pick<UndeleteOptions, 'encryption'> {
  * Optional references are ignored.
  */
 export async function missingReferences(
-  steps: readonly Written[],
+  steps: readonly PlannedWrite[],
   { existing, encryption }: Target,
 ): Promise<Pick<UndeleteResult, 'missingReferences'>> {
+  // Maps the key of each referenced object to the key of an object that needs it.
   const neededBy = new Map<string, Buffer>();
   for (const { key, object, value } of steps) {
     if (object === undefined || value === undefined || !mayHaveReferences(object)) continue;
     const { stored } = openValue(key, value, encryption);
-    for (const one of 'object' in stored ? referencesOf(object, stored.object) : []) {
+    for (const ref of 'object' in stored ? referencesOf(object, stored.object) : []) {
       // If both a workload and its ReplicaSet have the missing reference, the report names the workload.
-      if (!one.isOptional && (object.kind !== 'ReplicaSet' || !neededBy.has(one.key))) neededBy.set(one.key, key);
+      if (!ref.isOptional && (object.kind !== 'ReplicaSet' || !neededBy.has(ref.key))) neededBy.set(ref.key, key);
     }
   }
   if (neededBy.size === 0) return {};
   const present = new Set(await existing([...neededBy.keys()]));
+  // Apply the plan's own deletions and writes, so that `present` is the state after the plan.
   for (const { key, value } of steps) present[value === undefined ? 'delete' : 'add'](key.toString('latin1'));
   const missing = [...neededBy].filter(([key]) => !present.has(key)).slice(0, LISTED_MAX);
   if (missing.length === 0) return {};

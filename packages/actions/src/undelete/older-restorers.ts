@@ -17,14 +17,18 @@ export async function idForOlderRestorer(
   refusal: unknown,
   list: () => Promise<readonly Listed[]>,
 ): Promise<string> {
-  const part = partOfAccidentId(id.trim().toLowerCase());
+  const deletionId = partOfAccidentId(id.trim().toLowerCase());
   // Detect version 0.3 by the last sentence of the advice in its error. In later versions, more text follows that sentence.
   const isOlder = isEtcdOpsError(refusal, 'USAGE') && refusal.remedy.endsWith('They look like 48213-a3f9.');
-  if (part === undefined || !isOlder) throw refusal;
+  if (deletionId === undefined || !isOlder) throw refusal;
   const deletions = await list();
-  const own = deletions.find((one) => one.id === part);
-  if (own !== undefined && !deletions.some((one) => one !== own && (mayFollow(one, own) || mayFollow(own, one)))) {
-    return part;
+  const deletion = deletions.find((one) => one.id === deletionId);
+  // The id is safe to use only if no other deletion is close enough in time to belong to the same accident.
+  if (
+    deletion !== undefined &&
+    !deletions.some((one) => one !== deletion && (mayFollow(one, deletion) || mayFollow(deletion, one)))
+  ) {
+    return deletionId;
   }
   throw new EtcdOpsError('USAGE', {
     message: {
@@ -32,14 +36,16 @@ export async function idForOlderRestorer(
       zh: 'restorer 的版本较旧，一次只能撤销一次删除，而该 ID 可能代表多次删除',
     },
     remedy: (say) => ({
-      en: `Repeat the command with ${say.option('deletion', part)}, and then with the other ids that ${say.command('deleted')} lists for that time. Alternatively, upgrade the restorer services first.`,
-      zh: `请改用 --deletion ${part} 重新执行，再对 ${say.command('deleted')} 列出的同一时段的其他 ID 逐个执行；或先升级 restorer。`,
+      en: `Repeat the command with ${say.option('deletion', deletionId)}, and then with the other ids that ${say.command('deleted')} lists for that time. Alternatively, upgrade the restorer services first.`,
+      zh: `请改用 --deletion ${deletionId} 重新执行，再对 ${say.command('deleted')} 列出的同一时段的其他 ID 逐个执行；或先升级 restorer。`,
     }),
   });
 }
 
+/** Returns whether `later` begins so soon after `earlier` that both may belong to one accident. */
 function mayFollow(later: Listed, earlier: Listed): boolean {
   if (later.time === undefined || earlier.time === undefined) return false;
   const apartMs = Date.parse(later.time) - Date.parse(earlier.time);
-  return apartMs >= 0 && apartMs <= ACCIDENT_GAP_MS + (earlier.lastRevision > earlier.revision + 1 ? SERIES_MS_MAX : 0);
+  const isSeries = earlier.lastRevision > earlier.revision + 1;
+  return apartMs >= 0 && apartMs <= ACCIDENT_GAP_MS + (isSeries ? SERIES_MS_MAX : 0);
 }

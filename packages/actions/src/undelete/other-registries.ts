@@ -20,13 +20,13 @@ export async function registriesBeside(
   { otherRegistries: known = [] }: Others = {},
 ): Promise<Pick<UndeleteResult, 'otherRegistries'>> {
   const { registryPrefix = [REGISTRY_PREFIX], deletion } = request;
-  const isDefault = registryPrefix.map(normalPrefix).join() === REGISTRY_PREFIX;
-  if (!namesObjects(request) || deletion !== undefined || !isDefault) return {};
+  const usesDefaultPrefix = registryPrefix.map(normalPrefix).join() === REGISTRY_PREFIX;
+  if (!namesObjects(request) || deletion !== undefined || !usesDefaultPrefix) return {};
   // Tolerate a failed search in the running cluster, because the etcd user may be allowed to read only the keys of one API server.
-  const live =
+  const liveOrError =
     cluster && (await orError(async () => findRegistries(await cluster.moment((await cluster.head()).revision, 0))));
-  const running = Array.isArray(live) && live.includes(REGISTRY_PREFIX) ? live : [];
-  const others = new Set([...known.map(({ prefix }) => prefix), ...running]);
+  const livePrefixes = Array.isArray(liveOrError) && liveOrError.includes(REGISTRY_PREFIX) ? liveOrError : [];
+  const others = new Set([...known.map(({ prefix }) => prefix), ...livePrefixes]);
   others.delete(REGISTRY_PREFIX);
   return others.size === 0 ? {} : { otherRegistries: [...others].map((prefix) => ({ prefix })) };
 }

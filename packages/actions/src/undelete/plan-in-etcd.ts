@@ -40,14 +40,16 @@ export async function planInEtcd(
   // The cluster's revision is read before the keys, so that every later change has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
   const options = { ...plannerOptions(request, registryPrefixes), encryption };
-  const { keys, ...moved } = await relocate(request, saved, store, options);
+  // For a copy, the keys get their new names. `gatherEvidence` then reads their state in the cluster.
+  const { keys, ...relocation } = await relocate(request, saved, store, options);
   const gathered = await gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
   const plan = planSteps({ saved: keys, ...gathered, options });
   const reverts = plan.steps.filter(({ action }) => action === 'revert');
+  // Without `head`, the target is a backup, in which no key can be busy.
   const busy = new Set(head === undefined ? [] : await keysThatChange(reverts, { store, signal }));
   const steps = plan.steps.filter((step) => !busy.has(step));
   const leftOut = [
-    ...moved.leftOut,
+    ...relocation.leftOut,
     ...plan.leftOut,
     ...[...busy].map(({ key, object }) => ({ key, object, reason: 'busy' as const, detail: undefined })),
   ];
@@ -63,7 +65,7 @@ export async function planInEtcd(
       orphaned: step.isOrphaned,
       ...(isTtlGuessed(step.lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
     })),
-    ...describeGuards({ ...plan, leftOut, claims: moved.claims ?? plan.claims }, { saved, head, notFound }),
+    ...describeGuards({ ...plan, leftOut, claims: relocation.claims ?? plan.claims }, { saved, head, notFound }),
     ...(await describeVolumes(plan, saved, encryption)),
     ...(await findBlockedNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
@@ -88,9 +90,10 @@ export function describeGuards(
     ...(volume === undefined ? {} : { volume }),
     data,
   }));
-  const isOther = head !== undefined && saved.clusterIds.length > 0 && !saved.clusterIds.includes(head.clusterId);
+  const isOtherCluster =
+    head !== undefined && saved.clusterIds.length > 0 && !saved.clusterIds.includes(head.clusterId);
   return {
-    ...(isOther ? { otherCluster: { backups: saved.clusterIds[0]!, live: head.clusterId } } : {}),
+    ...(isOtherCluster ? { otherCluster: { backups: saved.clusterIds[0]!, live: head.clusterId } } : {}),
     ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
     ...(plan.skipsTerminating === true && { skipsTerminating: true }),
 
@@ -121,16 +124,21 @@ export async function namesNotFound(
     const live = await store.read(absent);
     return absent.filter((key) => !live.has(key.toString('latin1'))).map(keyText);
   }
-  const each = (words: readonly string[] | undefined): (string[] | undefined)[] =>
+  // Check each combination of namespace, name and kind on its own: [a, b] becomes [[a], [b]], and no filter becomes [undefined].
+  const oneAtATime = (words: readonly string[] | undefined): (string[] | undefined)[] =>
     words?.map((word) => [word]) ?? [undefined];
-  const { kinds: written = request.kind } = saved;
-  const pairs = written?.every((kind) => kind.includes('/')) === true ? written : undefined;
-  const named = each(request.namespace).flatMap((namespaces) =>
-    each(request.objectName).flatMap((names) => each(pairs).map((pair) => ({ namespaces, names, pair }))),
+  const { kinds: requestedKinds = request.kind } = saved;
+  // Kinds are checked one at a time only if each also names an object, as in `deploy/web`.
+  const pairs = requestedKinds?.every((kind) => kind.includes('/')) === true ? requestedKinds : undefined;
+  const combinations = oneAtATime(request.namespace).flatMap((namespaces) =>
+    oneAtATime(request.objectName).flatMap((names) => oneAtATime(pairs).map((pair) => ({ namespaces, names, pair }))),
   );
   const notFound: string[] = [];
-  for (const { namespaces, names, pair } of request.prefix === undefined && named.length > 1 ? named : []) {
-    const kinds = pair ?? written;
+  // Only a request with several names is checked, and not one that also selects by prefix.
+  for (const { namespaces, names, pair } of request.prefix === undefined && combinations.length > 1
+    ? combinations
+    : []) {
+    const kinds = pair ?? requestedKinds;
     const withNamespaceObjects = (kinds ?? names) === undefined;
     const selector = selectObjects({
       namespaces,

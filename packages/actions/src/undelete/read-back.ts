@@ -32,14 +32,15 @@ export async function readBack(
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
   // A changed value does not show that the restored object was deleted, because controllers update objects all the time. Only a different
   // uid shows that. The uid of an encrypted value cannot be checked.
-  const isGoing = ({ key, value }: UndeleteStep, current: Buffer): boolean => {
-    const [ours, theirs] = [value, current].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
-    return theirs !== undefined && (theirs.isBeingDeleted || (ours !== undefined && ours.uid !== theirs.uid));
+  const isDeletedOrReplaced = ({ key, value }: UndeleteStep, current: Buffer): boolean => {
+    const [written, found] = [value, current].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
+    return found !== undefined && (found.isBeingDeleted || (written !== undefined && written.uid !== found.uid));
   };
   const hasObjects = steps.some(({ object }) => object !== undefined);
-  const endsMs = monotonicMs() + SETTLE_MS_MAX;
+  const deadlineMs = monotonicMs() + SETTLE_MS_MAX;
   const gone = new Set<UndeleteStep>();
   const changedAgain: { key: string }[] = [];
+  // Read at least once, and repeat for as long as a round finds more keys gone.
   for (let goneBefore = -1; goneBefore < gone.size;) {
     goneBefore = gone.size;
     if (hasObjects) await systemClock.sleep(SETTLED_MS, signal);
@@ -48,12 +49,13 @@ export async function readBack(
     changedAgain.length = 0;
     for (const step of steps) {
       const value = live.get(step.key.toString('latin1'))?.value;
-      if (value === undefined || (step.object !== undefined && isGoing(step, value))) gone.add(step);
+      if (value === undefined || (step.object !== undefined && isDeletedOrReplaced(step, value))) gone.add(step);
+      // A plain key must have exactly the written value. Controllers update objects, so the caller decides about those.
       else if (step.object === undefined ? !value.equals(step.value) : isOverwritten(step, value)) {
         changedAgain.push({ key: keyText(step.key) });
       }
     }
-    if (!hasObjects || monotonicMs() >= endsMs) break;
+    if (!hasObjects || monotonicMs() >= deadlineMs) break;
   }
   const vanished = await explainVanished([...gone], { cluster, saved, encryption });
   return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };
@@ -73,10 +75,10 @@ async function explainVanished(
     [...new Set(gone.flatMap(namespaceAndCrdKeysOf))].map((key) => Buffer.from(key, 'latin1')),
   );
   const goneKeys = new Set(gone.map(({ key }) => key.toString('latin1')));
-  const isGoing = (key: string): boolean =>
+  const isGoneOrTerminating = (key: string): boolean =>
     goneKeys.has(key) || (live.has(key) && hasDeletionTimestamp(live.get(key)!.value));
   return gone.map((step) => {
-    const container = namespaceAndCrdKeysOf(step).find(isGoing);
+    const container = namespaceAndCrdKeysOf(step).find(isGoneOrTerminating);
     const owners = step.object === undefined ? [] : ownersOf(encryption?.open(step.key, step.value) ?? step.value);
     const why =
       container !== undefined

@@ -15,12 +15,14 @@ export async function withEndings(
   context: SearchContext,
 ): Promise<SavedKeys> {
   const { cluster, encryption } = context;
-  const isAskedToRun = ({ location, role }: DecodedKey): boolean =>
+  // A Job or pod that the user has named individually is restored even if it has finished, so its ending is not needed.
+  const isNamedJobOrPod = ({ location, role }: DecodedKey): boolean =>
     namesEach(request) && role === undefined && location?.kind !== 'PersistentVolume';
-  const candidates = saved.keys.filter(hasEnding).filter((one) => !isAskedToRun(one));
+  const candidates = saved.keys.filter(hasEnding).filter((one) => !isNamedJobOrPod(one));
   if (candidates.length === 0) return saved;
   const live = await cluster?.store.read(candidates.map(({ key }) => key));
   const missing = new Map(candidates.map((one) => [one.key.toString('latin1'), one]));
+  // An object that was created before the backed-up version still exists. A later one is a replacement.
   for (const [name, { createRevision = 0 }] of live ?? []) {
     if (createRevision <= missing.get(name)!.modRevision) missing.delete(name);
   }
@@ -42,11 +44,12 @@ export async function withEndings(
     },
     context,
   );
-  const noted = (one: DecodedKey): DecodedKey => {
+  const withEnding = (one: DecodedKey): DecodedKey => {
     const name = one.key.toString('latin1');
     const object = missing.get(name);
     if (object === undefined) return one;
+    // An object without a later change gets the ending of its backed-up version.
     return { ...object, ending: endings.has(name) ? endings.get(name) : endingOf(object, object.stored, undefined) };
   };
-  return { ...saved, keys: saved.keys.map(noted) };
+  return { ...saved, keys: saved.keys.map(withEnding) };
 }

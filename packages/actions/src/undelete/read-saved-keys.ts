@@ -74,24 +74,24 @@ export interface ReadKeysContext extends SearchContext {
 /**
  * Reads the selected keys at the point in time that a request specifies. If the request specifies none, each key is read as it was before
  * its newest deletion.
- * @throws EtcdOpsError the errors of `searchDeletions`, and of opening a backed-up state.
  */
 export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
   const namesDeletions = (request.deletion ?? request.since) !== undefined;
   if (!namesDeletions && namesMoment(request)) return await readNamedMoment(request, context);
-  const explain = async (error: unknown): Promise<never> => {
+  const addRegistryHint = async (error: unknown): Promise<never> => {
     if (!isEtcdOpsError(error, 'USAGE')) throw error;
     throw namingOtherRegistries(error, await registriesBeside(request, context));
   };
-  const ids = namesDeletions ? await deletionIds(request, context).catch(explain) : [];
+  const ids = namesDeletions ? await deletionIds(request, context).catch(addRegistryHint) : [];
   const parts: DeletedKeys[] = [];
-  for (const one of namesDeletions ? ids.map((deletion) => ({ ...request, deletion })) : [request]) {
-    parts.push(await readBeforeDeletions(one, context, opened));
+  // Each deletion id is read on its own. Without ids, a single search finds the newest deletions of the selected keys.
+  for (const partRequest of namesDeletions ? ids.map((deletion) => ({ ...request, deletion })) : [request]) {
+    parts.push(await readBeforeDeletions(partRequest, context, opened));
   }
-  const { located: _, ...saved } = parts.length === 1 ? parts[0]! : joined(parts);
-  const isGroup = request.since !== undefined || ids.some((id) => partOfAccidentId(id) !== undefined);
-  const keys = isGroup ? withoutProvisionedVolumes(saved.keys) : saved.keys;
+  const { located: _, ...saved } = parts.length === 1 ? parts[0]! : mergeParts(parts);
+  const undoesSeveralDeletions = request.since !== undefined || ids.some((id) => partOfAccidentId(id) !== undefined);
+  const keys = undoesSeveralDeletions ? withoutProvisionedVolumes(saved.keys) : saved.keys;
   const accidents = describeAccidents(
     parts.flatMap(({ located }) => located),
     keys,
@@ -115,13 +115,14 @@ const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefin
  * Merges the keys of several deletions. If a key was deleted more than once, its value from before the newest deletion is used.
  * @throws EtcdOpsError USAGE if the objects belong to different API servers, because one undelete cannot tell their objects apart.
  */
-function joined(parts: readonly DeletedKeys[]): DeletedKeys {
+function mergeParts(parts: readonly DeletedKeys[]): DeletedKeys {
   const order = ({ moment: { facts } }: SavedKeys): [number, number] => [facts.timeline ?? 0, facts.revision];
   const newestFirst = parts.toSorted(
     (left, right) => order(right)[0] - order(left)[0] || order(right)[1] - order(left)[1],
   );
   const keys = new Map<string, DecodedKey>();
   for (const one of newestFirst.flatMap((part) => part.keys)) {
+    // A key keeps its newest value, unless an older deletion has it in a stronger role.
     const known = keys.get(one.key.toString('latin1'));
     if (known === undefined || ROLES.indexOf(one.role) > ROLES.indexOf(known.role)) {
       keys.set(one.key.toString('latin1'), one);
@@ -135,6 +136,7 @@ function joined(parts: readonly DeletedKeys[]): DeletedKeys {
     keys: [...keys.values()],
     registryPrefixes: (withObjects[0] ?? newestFirst[0]!).registryPrefixes,
     deletions: newestFirst.flatMap(({ deletions = [] }) => deletions),
+    // The newest TTL of a lease comes last, and so replaces the older ones.
     leaseTtls: new Map(newestFirst.toReversed().flatMap(({ leaseTtls }) => [...leaseTtls])),
   };
 }
@@ -235,7 +237,7 @@ export async function readSelected(
   await using opened = new AsyncDisposableStack();
   const { revision, timeline, observedMs } = moment.facts;
   const selected = await collectKeys(moment, selection, { memory, encryption, keepsDeleting, isCopy: context.isCopy });
-  const keys = selected.concat(await ownedByResources(selected, { moment, selection }, context));
+  const keys = selected.concat(await dependentsOfCrds(selected, { moment, selection }, context));
   const repository = await backups.repository(false);
   const history =
     repository &&
@@ -258,12 +260,13 @@ export async function readSelected(
 }
 
 /** Returns the objects that were garbage-collected with the custom resources of a deleted CRD. */
-async function ownedByResources(
+async function dependentsOfCrds(
   keys: readonly DecodedKey[],
   { moment, selection: { registryPrefixes } }: { moment: Moment; selection: Pick<RangeSelection, 'registryPrefixes'> },
   { cluster, memory, encryption }: ReadKeysContext,
 ): Promise<DecodedKey[]> {
   const objects = keys.filter((one) => one.location !== undefined);
+  // Only built-in resources have a `kind`. Custom resources are `implied` by the selection of their CRD.
   const resources = objects.filter(({ role, location }) => role === 'implied' && location.kind === undefined);
   if (resources.length === 0) return [];
   const live = await cluster?.store.read(resources.map(({ key }) => key));
@@ -276,6 +279,7 @@ async function ownedByResources(
     .map((one) => withRole(one, one.role ?? 'implied'));
 }
 
+/** Finds the deletions that the request refers to, and reads each deleted key at the revision before its deletion. */
 async function readBeforeDeletions(
   request: UndeleteRequest,
   context: ReadKeysContext,
@@ -285,6 +289,7 @@ async function readBeforeDeletions(
   const { repository, history, selected, byTarget } = found;
   const reader = new DeletedKeysReader(request, found, context);
   const targets = [...byTarget].toSorted(([, left], [, right]) => right.newest.revision - left.newest.revision);
+  // `targets` is sorted newest first. The revision of a deletion is the last one at which its keys still existed.
   const { newest } = targets[0]![1];
   const moment = await reader.momentAt(newest.revision);
   for (const [target, deletions] of targets) await reader.addTarget(target, deletions.newest);
@@ -292,11 +297,12 @@ async function readBeforeDeletions(
   for (const [, deletions] of targets) await reader.undoUninstalls(deletions.newest, moment);
   // A search by objects or by deletion id has already found the dependents.
   if (selected.by !== 'objects' && found.located === undefined) {
-    const owned = await ownedByResources([...reader.keys.values()], { moment, selection: selected }, context);
+    const owned = await dependentsOfCrds([...reader.keys.values()], { moment, selection: selected }, context);
     for (const one of owned) reader.keys.set(one.key.toString('latin1'), one);
   }
   const located = await readAccidents(found, reader.keys, context);
   await reader.addReferences(located);
+  // A snapshot file or the backups of another tool (`isImitated`) record the times of revisions only if they have deltas.
   const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;
   return {
     moment,
@@ -307,7 +313,7 @@ async function readBeforeDeletions(
     kinds: selected.by === 'objects' ? selected.kinds : undefined,
     time: hasTimes ? newest.time : undefined,
     deletions: targets.map(([target, deletions]) =>
-      reportOf(target, deletions, { hasTimes, backedUp: history.newest }),
+      describeTargetDeletions(target, deletions, { hasTimes, backedUp: history.newest }),
     ),
     leaseTtls: reader.leaseTtls,
     clusterIds: clusterIdsOf(repository, history.timeline.timeline),
@@ -321,7 +327,7 @@ class DeletedKeysReader {
   readonly #request: UndeleteRequest;
   readonly #found: FoundDeletions;
   readonly #context: ReadKeysContext;
-  readonly #opened: Moment[] = [];
+  readonly #openMoments: Moment[] = [];
 
   constructor(request: UndeleteRequest, found: FoundDeletions, context: ReadKeysContext) {
     this.#request = request;
@@ -336,21 +342,23 @@ class DeletedKeysReader {
   async momentAt(revision: number): Promise<Moment> {
     const { history } = this.#found;
     const timeline = history.timelineOf(revision);
+    // A revision that is not backed up yet is read from the running cluster.
     if (revision > history.newest) return await this.#context.cluster!.moment(revision, timeline);
     const contains = ({ compactRevision, revision: last }: MomentFacts): boolean =>
       compactRevision <= revision && revision <= last;
-    const known = this.#opened.find(({ facts }) => contains(facts));
-    if (known !== undefined) return known.facts.revision === revision ? known : known.at(revision);
-    this.#opened.push(await this.#context.backups.open({ revision, timeline }));
-    return this.#opened.at(-1)!;
+    const open = this.#openMoments.find(({ facts }) => contains(facts));
+    if (open !== undefined) return open.facts.revision === revision ? open : open.at(revision);
+    this.#openMoments.push(await this.#context.backups.open({ revision, timeline }));
+    return this.#openMoments.at(-1)!;
   }
 
   /** Adds all keys that a prefix or namespace had before its deletion, including the contents of a selected namespace. */
   async addTarget(target: string, { revision, members }: Deletion): Promise<void> {
     const { selected, scope } = this.#found;
+    // A prefix or namespace is read whole. Individually named keys are left to `addSingleKeys`, apart from a Namespace's contents.
     if (!scope.isNamed) {
       const isSelected = (key: string): boolean => scope.targetOf(key) === target;
-      return await this.#addWhole(revision, { ...selected, isSelected });
+      return await this.#addRanges(revision, { ...selected, isSelected });
     }
     if (selected.by !== 'objects') return;
     const { registryPrefixes } = selected;
@@ -358,7 +366,7 @@ class DeletedKeysReader {
       const object = locateIn(member.key, registryPrefixes);
       if (object?.kind !== 'Namespace') continue;
       const content = resolveSelection({ namespaces: [object.name], registryPrefixes })!;
-      await this.#addWhole(member.revision, content, 'implied');
+      await this.#addRanges(member.revision, content, 'implied');
     }
   }
 
@@ -371,22 +379,23 @@ class DeletedKeysReader {
     await this.#addKeys(members);
     if (this.#found.located !== undefined) return await this.#addDependents(deletions[0]!);
     if (selected.by !== 'objects') return;
-    const others = (keys: readonly DeletedKey[]): DeletedKey[] => keys.filter(({ key }) => !this.keys.has(key));
-    await this.#addKeys(others(deletions.flatMap((one) => one.dependents)), 'implied');
-    await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
+    const notYetRead = (keys: readonly DeletedKey[]): DeletedKey[] => keys.filter(({ key }) => !this.keys.has(key));
+    await this.#addKeys(notYetRead(deletions.flatMap((one) => one.dependents)), 'implied');
+    await this.#addKeys(notYetRead(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
   }
 
   /** Adds the objects that the selected objects refer to, if they were removed in the same accident. */
   async addReferences(accidents: readonly LocatedDeletion[]): Promise<void> {
-    const began = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
-    while (began.size > 0) {
-      const wanted = new Set(outsideReferences(this.keys).flatMap(({ key }) => (began.has(key) ? [key] : [])));
+    const beganAtByKey = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
+    // The added objects may have references of their own, so repeat until no more are found.
+    while (beganAtByKey.size > 0) {
+      const wanted = new Set(outsideReferences(this.keys).flatMap(({ key }) => (beganAtByKey.has(key) ? [key] : [])));
       if (wanted.size === 0) return;
       await this.#addKeys(
-        [...wanted].map((key) => ({ key, revision: began.get(key)! - 1 })),
+        [...wanted].map((key) => ({ key, revision: beganAtByKey.get(key)! - 1 })),
         'implied',
       );
-      for (const key of wanted) began.delete(key);
+      for (const key of wanted) beganAtByKey.delete(key);
     }
   }
 
@@ -399,6 +408,7 @@ class DeletedKeysReader {
     const objects = [...this.keys.values()]
       .filter((one) => one.location !== undefined)
       .filter(({ role }) => role === undefined);
+    // The contents of a deleted namespace are already read whole, so only the other objects can have unread dependents.
     const emptied = new Set(objects.flatMap(({ location }) => (location.kind === 'Namespace' ? [location.name] : [])));
     const owners = objects.filter(
       ({ location }) => location.kind !== 'Namespace' && !emptied.has(location.namespace ?? ''),
@@ -407,13 +417,14 @@ class DeletedKeysReader {
     const search = { moment, known: this.keys, registryPrefixes, encryption: this.#context.encryption };
     const ranges = await findDependentRanges(owners, search);
     for (const one of await this.#collect(moment, { ranges, registryPrefixes, isSelected: () => true })) {
-      this.#addRelated(one.key.toString('latin1'), withRole(one, one.role ?? 'implied'));
+      this.#addIfAbsent(one.key.toString('latin1'), withRole(one, one.role ?? 'implied'));
     }
+    // The owners of an encrypted object cannot be read, so it is only suspected of being a dependent.
     const unknown = hiddenDependents.filter(({ key }) => !this.keys.has(key));
     const suspects = { ranges: unknown.map(({ key }) => rangeOfKey(Buffer.from(key, 'latin1'))), registryPrefixes };
     for (const one of await this.#collect(moment, { ...suspects, isSelected: () => true })) {
       const isHidden = one.role === undefined && one.stored?.form === 'encrypted';
-      if (isHidden) this.#addRelated(one.key.toString('latin1'), withRole(one, 'suspected'));
+      if (isHidden) this.#addIfAbsent(one.key.toString('latin1'), withRole(one, 'suspected'));
     }
   }
 
@@ -427,13 +438,13 @@ class DeletedKeysReader {
     for (const key of doubtful) this.keys.set(key, withRole(this.keys.get(key)!, 'doubtful'));
   }
 
-  async #addWhole(revision: number, selection: RangeSelection, role?: DecodedKey['role']): Promise<void> {
+  async #addRanges(revision: number, selection: RangeSelection, role?: DecodedKey['role']): Promise<void> {
     const moment = await this.momentAt(revision);
     const isLive = revision > this.#found.history.newest && this.#found.selected.by === 'objects';
     const collected = await this.#collect(moment, isLive ? await narrowToSelectedKeys(moment, selection) : selection);
     for (const one of collected) {
       const name = one.key.toString('latin1');
-      if (one.role !== undefined) this.#addRelated(name, one);
+      if (one.role !== undefined) this.#addIfAbsent(name, one);
       // An object that was already waiting for its finalizers belongs to an earlier deletion.
       else if (one.location === undefined || !hasDeletionTimestamp((await moment.get(one.key))!.value)) {
         this.keys.set(name, withRole(one, role));
@@ -441,40 +452,43 @@ class DeletedKeysReader {
     }
   }
 
+  /** Adds each key as it was at its own revision. Related keys that `collectKeys` returns with them keep their own role. */
   async #addKeys(keys: readonly DeletedKey[], role?: DecodedKey['role']): Promise<void> {
     const { registryPrefixes } = this.#found.selected;
     const byRevision = [...Map.groupBy(keys, ({ revision }) => revision)].toSorted(([left], [right]) => right - left);
-    for (const [revision, own] of byRevision) {
-      const names = new Set(own.map(({ key }) => key));
+    for (const [revision, keysAtRevision] of byRevision) {
+      const names = new Set(keysAtRevision.map(({ key }) => key));
       const ranges = [...names].map((name) => rangeOfKey(Buffer.from(name, 'latin1')));
       const selection = { ranges, registryPrefixes, isSelected: () => true };
       for (const one of await this.#collect(await this.momentAt(revision), selection)) {
         const name = one.key.toString('latin1');
         if (names.has(name)) this.keys.set(name, withRole(one, role));
-        else this.#addRelated(name, one);
+        else this.#addIfAbsent(name, one);
       }
     }
   }
 
-  #addRelated(name: string, one: DecodedKey): void {
+  #addIfAbsent(name: string, one: DecodedKey): void {
     if (!this.keys.has(name)) this.keys.set(name, one);
   }
 
+  /** Reads the selected keys, and records the TTLs of their leases in `leaseTtls`. */
   async #collect(moment: Moment, selection: RangeSelection): Promise<DecodedKey[]> {
     const { memory, encryption, cluster, isCopy } = this.#context;
     const keys = await collectKeys(moment, selection, { memory, encryption, isCopy });
     const leases = leasesOf(keys, this.#request);
     const { history, repository } = this.#found;
-    const askCluster = async (): Promise<void> => {
+    const addTtlsFromCluster = async (): Promise<void> => {
       for (const lease of leases) {
+        // The TTL 0 stands for a lease that is already known, or that the cluster does not have.
         const ttlSeconds = this.leaseTtls.has(lease) ? 0 : ((await cluster?.keys.grantedTtl(lease)) ?? 0);
         if (ttlSeconds > 0) this.leaseTtls.set(lease, ttlSeconds);
       }
     };
     // For a revision after the newest backup, the cluster is queried first, because it has the leases that are not backed up yet.
-    if (moment.facts.revision > history.newest) await askCluster();
+    if (moment.facts.revision > history.newest) await addTtlsFromCluster();
     await addTtls(this.leaseTtls, leases, { moment, history: repository.isImitated === true ? undefined : history });
-    await askCluster();
+    await addTtlsFromCluster();
     return keys;
   }
 }
@@ -498,10 +512,7 @@ function rangeOfKey(key: Buffer): { from: Buffer; to: Buffer } {
   return { from: key, to: keyAfter(key) };
 }
 
-/**
- * Returns the leases of the keys. The leases of Kubernetes events are omitted, unless the request also restores objects that controllers
- * generate.
- */
+/** Returns the leases of the keys. Those of Kubernetes events are omitted, unless the request also restores generated objects. */
 function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bigint> {
   const leased = keys.filter(
     ({ lease, location }) => lease !== 0n && (location?.kind !== 'Event' || wantsGenerated(request)),
@@ -527,7 +538,7 @@ async function addTtls(
   }
 }
 
-function reportOf(
+function describeTargetDeletions(
   target: string,
   { newest, earlier, expiredSince }: TargetDeletions,
   { hasTimes, backedUp }: { hasTimes: boolean; backedUp: number },

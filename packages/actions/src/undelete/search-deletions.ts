@@ -81,9 +81,9 @@ export async function searchDeletions(
   throw namingOtherRegistries(await withSuggestion(noDeletionError, found, context.signal), others);
 }
 
-interface Search {
+interface SearchResult {
   found: FoundDeletions;
-  /** Set if newer backups would give a better result. `missing` is a key whose deletion is not backed up yet. */
+  /** Set if newer backups would give a better result. `missing` is a key whose deletion is not backed up yet, if one is known. */
   unsettled?: { missing?: Buffer } | undefined;
 }
 
@@ -97,7 +97,7 @@ async function searchOnce(
     signal,
   }: SearchContext & { head: { clusterId: string; revision: number } | undefined },
   opened: AsyncDisposableStack,
-): Promise<Search> {
+): Promise<SearchResult> {
   const repository = (await backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const history = opened.use(await History.open(store, inventory, { timeline: request.timeline, identities, signal }));
@@ -110,6 +110,7 @@ async function searchOnce(
     labels: { sources: [wholeHistory], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const scope = { ...scopeOf(selected), encryption };
+  // The cluster's own history continues the backups only if this is the newest timeline, and the backups are of this cluster.
   const continuesTimeline =
     cluster !== undefined &&
     head !== undefined &&
@@ -123,6 +124,7 @@ async function searchOnce(
   const byTarget = await findDeletions(history, scope, { later, isLeaseLive });
   const found = { repository, history, selected, scope, byTarget };
   if (!isAheadOfBackups) return { found };
+  // The cluster's history cannot be read. A key that is backed up but gone from the cluster then reveals a newer deletion.
   if (later === undefined) {
     const missing = await firstMissing(found, { backups, cluster });
     return { found, unsettled: missing && { missing } };
@@ -145,9 +147,8 @@ export async function resolveSearchSelection(
   context: SelectContext,
 ): Promise<Selected> {
   const words = wordsOf(request);
-  if (
-    [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
-  ) {
+  const selectionKinds = [request.keys, request.prefix, namesObjects(request) || undefined];
+  if (selectionKinds.filter((kind) => kind !== undefined).length !== 1) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: 'Specify keys, a prefix, or objects by namespace, kind and objectName',
@@ -155,6 +156,7 @@ export async function resolveSearchSelection(
       },
     });
   }
+  // `settleRegistries` calls the search only if it needs it. The other prefixes that it finds belong to other API servers.
   let foundPrefixes: string[] = [];
   const registryPrefixes = await settleRegistries(words, async () => (foundPrefixes = await findPrefixes()));
   const others = namesObjects(request) ? foundPrefixes.filter((prefix) => !registryPrefixes.includes(prefix)) : [];
@@ -223,7 +225,7 @@ export async function backupsReach(
   if (history.timeline.deltas.length === 0 || skipsWait === true) return false;
   await beforeWait?.();
   onProgress?.({ phase: 'await-backups' });
-  for (const endsMs = monotonicMs() + BACKUPS_WAIT_MS; monotonicMs() < endsMs;) {
+  for (const deadlineMs = monotonicMs() + BACKUPS_WAIT_MS; monotonicMs() < deadlineMs;) {
     await backups.flush?.();
     await systemClock.sleep(BACKUPS_POLL_MS, signal);
     const newest = (await backups.repository(true))!.inventory.timelines.at(-1)!;

@@ -45,7 +45,8 @@ export class TargetCluster implements Disposable {
   async history(after: number, to: number, range: KeyRange): Promise<HistorySegment | undefined> {
     try {
       // This read only checks that the revision `after` is not compacted, and that the user may read it.
-      await this.keys.read([range.from?.length ? range.from : Buffer.of(0)], after);
+      const anyKey = range.from?.length ? range.from : Buffer.of(0);
+      await this.keys.read([anyKey], after);
     } catch (error) {
       if (isEtcdOpsError(error, 'ETCD_COMPACTED') || isEtcdOpsError(error, 'ETCD_AUTH')) return undefined;
       throw error;
@@ -55,6 +56,7 @@ export class TargetCluster implements Disposable {
     return {
       after,
       to,
+      // `changes` visits the watched changes. `lives` first visits the versions that the given keys had at the revision `after`.
       changes: async (_range, visit) => rows.forEach((row) => visit(row)),
       lives: async (_range, keys, visit) => {
         const before = await this.keys.read(
@@ -75,16 +77,17 @@ export class TargetCluster implements Disposable {
     this.#client?.close();
   }
 
+  /** Returns the changes within `range` up to the revision `to`, or undefined if the watch ends before it gets there. */
   async #watch(after: number, to: number, range: KeyRange): Promise<HistoryRow[] | undefined> {
     const matches = keyMatcher(range);
     const rows: HistoryRow[] = [];
     const stop = new AbortController();
-    let [reached, bufferedBytes, isFullyRead] = [after, 0, false];
+    let [reachedRevision, bufferedBytes, isFullyRead] = [after, 0, false];
     const sink: WatchSink = {
       created: () => undefined,
       progress: () => undefined,
       row: (revision, isTombstone, { bytes, start, end }) => {
-        reached = revision;
+        reachedRevision = revision;
         // The bytes are copied, because the slice is valid only during the callback.
         const put = scanKeyValue(Buffer.from(bytes.subarray(start, end)));
         const key = Buffer.from(put.key);
@@ -93,7 +96,8 @@ export class TargetCluster implements Disposable {
         bufferedBytes += end - start;
       },
       batch: (isComplete) => {
-        isFullyRead ||= isComplete && reached >= to;
+        // A revision can span several batches, so only a complete batch proves that all its rows have arrived.
+        isFullyRead ||= isComplete && reachedRevision >= to;
         if (isFullyRead || bufferedBytes > LATER_BYTES_MAX) stop.abort();
       },
     };

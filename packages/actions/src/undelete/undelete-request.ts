@@ -23,7 +23,6 @@ export function namesMoment({
   return (revision ?? time ?? snapshot ?? beforeDelete ?? beforeDeletePrefix ?? beforeDeleteNamespace) !== undefined;
 }
 
-/** Returns the fields of the request that select keys. */
 export function wordsOf({
   keys,
   prefix,

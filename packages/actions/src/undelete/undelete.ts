@@ -41,7 +41,7 @@ interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext
 export type UndeleteContext = LocalContext | RemoteUndoContext<UndeleteResult>;
 export type UndeletePlan = UndoPlan<UndeleteRequest, UndeleteResult>;
 /** A plan whose values are in this process's memory, so that it can be refreshed or written. */
-type Loaded = LoadedPlan<UndeleteRequest, UndeleteResult>;
+type LoadedUndelete = LoadedPlan<UndeleteRequest, UndeleteResult>;
 
 const SEQUENCE = /* @__PURE__ */ new UndoSequence<UndeleteRequest, UndeleteResult, LocalContext>({
   check: checkDestination,
@@ -51,18 +51,12 @@ const SEQUENCE = /* @__PURE__ */ new UndoSequence<UndeleteRequest, UndeleteResul
   assertAllowed: assertWritable,
 });
 
-/**
- * Finds the selected keys in the backups, and compares them with the target. It writes nothing.
- * @throws SelectionError; EtcdOpsError of the backups and of the target.
- */
+/** Finds the selected keys in the backups, and compares them with the target. It writes nothing. */
 export async function planUndelete(request: UndeleteRequest, context: UndeleteContext): Promise<UndeletePlan> {
   return await workingFor('repair', () => SEQUENCE.plan(request, context));
 }
 
-/**
- * Plans an undelete interactively. With the user's consent, it protects volumes whose disks are about to be deleted, and waits for pending
- * deletions.
- */
+/** Plans an undelete interactively. With consent, it protects volumes whose disks are at risk, and waits for pending deletions. */
 export async function prepareUndelete(
   request: UndeleteRequest,
   context: UndeleteContext,
@@ -90,15 +84,17 @@ export async function applyUndelete(
  * plan that has nothing to write. It does nothing for an API server, which may belong to another cluster.
  */
 export async function endUndeletedAlarms({ request, result }: UndeletePlan, context: UndeleteContext): Promise<void> {
+  // This needs a local run against etcd, with the backups themselves and not only keys that were read from them.
   if (!('target' in context) || context.target.kind !== 'etcd' || !('repository' in context.backups)) return;
   if (undeleteFailure(result) !== undefined || request.atOnce === true) return;
   const written = result.written === undefined ? [] : result.returns;
+  // Planned keys have not been written yet.
   if (written.length < result.returns.length) return;
   const repair = { written, leftOut: result.leftOut, whole: wholeDeletionOf(request) };
   await endAlarmsAfter(repair, context.backups, context.target.cluster);
 }
 
-async function planInProcess(request: UndeleteRequest, context: LocalContext): Promise<Loaded> {
+async function planInProcess(request: UndeleteRequest, context: LocalContext): Promise<LoadedUndelete> {
   if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
   return await compare(request, await readKeys(request, context), context);
 }
@@ -112,8 +108,9 @@ async function compareAgain(
   request: UndeleteRequest,
   saved: SavedKeys,
   context: LocalContext,
-): Promise<Loaded> {
+): Promise<LoadedUndelete> {
   const plan = await compare(request, saved, context);
+  // Keep the plan unless a terminating namespace has disappeared.
   if ((plan.result.terminating?.length ?? 0) >= (previousResult.terminating?.length ?? 0)) return plan;
   if (predatesNamespace(previousResult)) return await planInProcess(request, context);
   return await compare(request, await readLaterFacts(saved, request, context), context);
@@ -131,6 +128,7 @@ async function readKeys(request: UndeleteRequest, context: LocalContext): Promis
   return await readLaterFacts(saved, request, context);
 }
 
+/** Adds what the history after the restored revision says about the keys. Keys that another process has read are left as they are. */
 async function readLaterFacts(
   saved: SavedKeys,
   request: UndeleteRequest,
@@ -155,36 +153,37 @@ function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult)
   return terminating.length > 0 && deletions.some(({ firstKey }) => !isOfNamespace(firstKey));
 }
 
-async function compare(request: UndeleteRequest, saved: SavedKeys, context: LocalContext): Promise<Loaded> {
+/** Compares the saved keys with the target, and returns a plan that can refresh and write itself. */
+async function compare(request: UndeleteRequest, saved: SavedKeys, context: LocalContext): Promise<LoadedUndelete> {
   const { target, encryption, signal, onProgress } = context;
   const moment = describeMoment(saved.moment.facts);
   if (target.kind === 'api-server') {
-    const writing = { api: target.api, encryption, signal, onProgress };
-    const plan = await planThroughApi(request, saved, writing);
+    const apiContext = { api: target.api, encryption, signal, onProgress };
+    const plan = await planThroughApi(request, saved, apiContext);
     const { result, confirmation } = plan;
-    const loaded: Loaded = {
+    const loaded: LoadedUndelete = {
       request,
       moment,
       result,
       confirmation,
       asApproved: async (approved) => (approved === confirmation ? loaded : Promise.reject(planOutdated())),
       refresh: () => compareAgain(result, request, saved, context),
-      write: () => applyThroughApi(plan, writing),
+      write: () => applyThroughApi(plan, apiContext),
     };
     return loaded;
   }
-  const cluster = (): TargetCluster => {
+  const requireCluster = (): TargetCluster => {
     if (target.kind === 'backup') throw new TypeError('a plan against a backup cannot be written');
     return target.cluster;
   };
-  const toLoadedPlan = (plan: EtcdPlan): Loaded => ({
+  const toLoadedPlan = (plan: EtcdPlan): LoadedUndelete => ({
     request,
     moment,
     result: plan.result,
     confirmation: plan.confirmation,
-    asApproved: async (approved) => toLoadedPlan(await withoutBusyKeys(plan, approved, cluster())),
+    asApproved: async (approved) => toLoadedPlan(await withoutBusyKeys(plan, approved, requireCluster())),
     refresh: () => compareAgain(plan.result, request, saved, context),
-    write: () => writeToEtcd(plan, { cluster: cluster(), encryption, signal, onProgress }),
+    write: () => writeToEtcd(plan, { cluster: requireCluster(), encryption, signal, onProgress }),
   });
   const compared = target.kind === 'etcd' ? target.cluster : { store: readOnlyStore(target.moment) };
   return toLoadedPlan(await planInEtcd(request, saved, { cluster: compared, encryption, signal }));

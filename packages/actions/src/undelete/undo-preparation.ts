@@ -60,10 +60,11 @@ export class UndoPreparation<
   }
 
   async run(request: Request): Promise<UndoPlan<Request, Result>> {
-    const endsMs = monotonicMs() + this.#dialog.waitMs;
+    const deadlineMs = monotonicMs() + this.#dialog.waitMs;
     for (let plan = await this.#plan(request); ; plan = await this.#planAgain(plan)) {
+      // Protecting a volume changes the cluster, so the plan is made again at once.
       if (await this.#keepVolumes(plan)) continue;
-      if (monotonicMs() >= endsMs) return plan;
+      if (monotonicMs() >= deadlineMs) return plan;
       if (!this.#awaitsClaims(plan.result) && !this.#awaitsNamespaces(plan.result)) return plan;
       await systemClock.sleep(POLL_MS, this.#context.signal);
     }
@@ -74,6 +75,7 @@ export class UndoPreparation<
     return this.#sequence.plan(request, { ...this.#context, beforeWait: () => this.#keepVolumesEarly(request) });
   }
 
+  /** A plan that was made in this process refreshes itself. A plan from the restorer service is requested again. */
   #planAgain(plan: UndoPlan<Request, Result> | LoadedPlan<Request, Result>): Promise<UndoPlan<Request, Result>> {
     return 'refresh' in plan ? plan.refresh() : this.#plan(plan.request);
   }
@@ -83,15 +85,16 @@ export class UndoPreparation<
    * volumes are therefore protected while the service is waiting.
    */
   async #planOnRestorer(request: Request): Promise<UndoPlan<Request, Result>> {
-    let keeping: Promise<boolean> | undefined;
+    let earlyKeeping: Promise<boolean> | undefined;
     const onProgress: OnUndeleteProgress = (progress) => {
       this.#context.onProgress?.(progress);
-      // The error is ignored here, because `keeping` is awaited below.
-      if (progress.phase === 'await-backups') (keeping ??= this.#keepVolumesEarly(request)).catch(() => undefined);
+      // The error is ignored here, because `earlyKeeping` is awaited below.
+      if (progress.phase === 'await-backups') (earlyKeeping ??= this.#keepVolumesEarly(request)).catch(() => undefined);
     };
     const planning = this.#sequence.plan(request, { ...this.#context, onProgress });
+    // Wait for the plan without throwing its error yet, because it is discarded if volumes were written in the meantime.
     await Promise.allSettled([planning]);
-    const isOutdated = (await keeping) === true;
+    const isOutdated = (await earlyKeeping) === true;
     return await (isOutdated ? this.#sequence.plan(request, this.#context) : planning);
   }
 
@@ -111,22 +114,24 @@ export class UndoPreparation<
     const { review, volumes: dialog } = this.#dialog;
     await review(plan.result);
     const endangered = plan.result.volumes?.flatMap(({ key, state }) => (state === 'endangered' ? key : [])) ?? [];
-    if (dialog === undefined || !addsAny(this.#offeredVolumes, endangered)) return false;
+    if (dialog === undefined || !addAndFindNew(this.#offeredVolumes, endangered)) return false;
     const request = requestFields({ ...plan.request, ...(await dialog.askToKeep(plan.result)) }) as Request;
     dialog.onKept((await this.#sequence.keepVolumesOnly({ ...plan, request }, this.#context)).result);
     return true;
   }
 
+  /** Returns whether to wait for terminating PersistentVolumeClaims, and reports that wait once. */
   #awaitsClaims({ pendingDeletions = [] }: Result): boolean {
-    const keys = pendingDeletions.filter(({ action }) => action === 'await').length;
-    if (keys > 0) this.#announce({ phase: 'await-claims', keys });
-    return keys > 0;
+    const awaitedCount = pendingDeletions.filter(({ action }) => action === 'await').length;
+    if (awaitedCount > 0) this.#announce({ phase: 'await-claims', keys: awaitedCount });
+    return awaitedCount > 0;
   }
 
   /** Decides whether to wait for terminating namespaces. A namespace that is stuck does not delay the others. */
   #awaitsNamespaces({ terminating, skipsTerminating, heldNamespaces = [], registryPrefixes }: Result): boolean {
     if (terminating === undefined) return false;
     const stuckAfterMs = this.#dialog.waitMs > USUAL_WAIT_MS ? this.#dialog.waitMs : STUCK_AFTER_MS;
+    // Without `since`, the difference is NaN, so the namespace does not count as stuck.
     const isStuck = ({ since }: { since?: string }): boolean => Date.now() - Date.parse(since ?? '') >= stuckAfterMs;
     if (skipsTerminating === true && heldNamespaces.length > 0 && heldNamespaces.every(isStuck)) return false;
     this.#announce({ phase: 'await-namespaces', namespaces: terminating });
@@ -142,12 +147,12 @@ export class UndoPreparation<
 
   /** Reports progress only if one of the `topics` has not been reported before. */
   #announce(progress: UndeleteProgress, topics: readonly string[] = [progress.phase]): void {
-    if (addsAny(this.#announced, topics)) this.#context.onProgress?.(progress);
+    if (addAndFindNew(this.#announced, topics)) this.#context.onProgress?.(progress);
   }
 }
 
 /** Adds items to a set, and returns whether any was new. */
-function addsAny(known: Set<string>, items: readonly string[]): boolean {
+function addAndFindNew(known: Set<string>, items: readonly string[]): boolean {
   const { size } = known;
   for (const item of items) known.add(item);
   return known.size > size;

@@ -13,6 +13,7 @@ import type {
 import { hasVolumeWork, keepVolumes, returnVolumes } from './volumes/keep-volumes.ts';
 import { assertOwnCluster } from './write-to-etcd.ts';
 
+/** An approved plan. It has a `write` method only if it was made in this process and is still in memory. */
 type Approved<Request, Result> = ApprovedRequest<Request> | LoadedPlan<Request, Result>;
 
 /**
@@ -63,6 +64,7 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
     if (isRemote(context)) return await this.#steps.askRestorers(request, context, confirmation);
     const current = 'write' in approved ? approved : await this.#planHere(request, context);
     this.#assertMayBegin(request, current.result);
+    // `asApproved` fails if a newly made plan differs from the one that the user approved.
     const plan = { ...(current === approved ? current : await current.asApproved(confirmation)), request };
     return await audited(plan, context, () => this.#write(plan, context));
   }
@@ -83,8 +85,10 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
   async #write(plan: LoadedPlan<Request, Result>, context: Local): Promise<Result> {
     const disks = { access: this.#steps.volumes(context), signal: context.signal };
     const { volumes, pendingDeletions } = await keepVolumes(plan.result, plan.request, disks);
+    // `#assertMayBegin` may have allowed only the protection of volumes, so check again before the keys are written.
     this.#steps.assertAllowed(plan);
     const written = await plan.write();
+    // `returnVolumes` restores the original reclaim policies.
     return await returnVolumes(
       { ...written, ...(volumes && { volumes }), ...(pendingDeletions && { pendingDeletions }) },
       disks,
@@ -92,6 +96,7 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
   }
 }
 
+/** Runs `write`, through the context's audit hook if there is one, and returns the plan with the outcome as its result. */
 async function audited<Request, Result>(
   { request, confirmation, moment, result }: UndoPlan<Request, Result>,
   { audit }: UndoContext<Result>,

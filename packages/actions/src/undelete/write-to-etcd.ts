@@ -27,7 +27,7 @@ export async function writeToEtcd(
 ): Promise<UndeleteResult> {
   const { request, saved, steps } = plan;
   const { store } = cluster;
-  const beganMs = Date.now();
+  const startedAtMs = Date.now();
   const onWritten = writeProgress(steps, onProgress);
   await reserveNodePorts(steps, { store, registryPrefixes: saved.registryPrefixes, encryption });
   const beforeStage = await collectorPause(steps, { encryption, signal, onProgress });
@@ -39,6 +39,7 @@ export async function writeToEtcd(
     onProgress: onWritten,
   });
   onProgress?.({ phase: 'read-back' });
+  // Keys that another client wrote since planning were skipped. That is reported, unless a controller is expected to create them.
   const skipped = new Set(report.changedMeanwhile);
   const written = steps.filter(({ key }) => !skipped.has(key));
   return {
@@ -48,7 +49,7 @@ export async function writeToEtcd(
       .filter((step) => skipped.has(step.key) && !isRecreatedByControllers(step))
       .map(({ key }) => keyText(key)),
     ...(await readBack(written, { cluster, saved, encryption, signal })),
-    ...(await blockedWorkloads(written, objectsInEtcd(store, encryption), beganMs)),
+    ...(await blockedWorkloads(written, objectsInEtcd(store, encryption), startedAtMs)),
   };
 }
 
@@ -68,11 +69,15 @@ export function writeProgress(
   return onWritten;
 }
 
+/** Returns a lookup for the TTL in seconds that a restored lease gets. */
 export function ttlsOf(request: UndeleteRequest, saved: EtcdPlan['saved']): (lease: bigint) => number {
   return (lease) => saved.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
 }
 
-/** @throws EtcdOpsError `code` for a namespace that is still being deleted; ETCD_WRONG_CLUSTER. */
+/**
+ * Refuses to write to the wrong cluster, or into a terminating namespace that the plan does not skip.
+ * @throws EtcdOpsError `code` for a namespace that is still being deleted; ETCD_WRONG_CLUSTER.
+ */
 export function assertWritable(
   { request, result }: { request: UndeleteRequest; result: Awaiting & Pick<UndeleteResult, 'otherCluster'> },
   code: IncompleteCode = 'UNDELETE_INCOMPLETE',
@@ -82,10 +87,7 @@ export function assertWritable(
   if (failure !== undefined) throw failure;
 }
 
-/**
- * Refuses to write to a cluster other than the one that was backed up, unless the request allows it.
- * @throws EtcdOpsError ETCD_WRONG_CLUSTER
- */
+/** Refuses to write to a cluster other than the one that was backed up, unless the request allows it. */
 export function assertOwnCluster({
   request,
   result: { otherCluster },

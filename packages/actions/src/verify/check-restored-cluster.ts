@@ -6,10 +6,7 @@ export interface RestoredCluster {
   /** The revision at which the restored cluster starts. */
   revision: number;
   members: number;
-  /**
-   * The peer URLs of the restored members. If no running member has one of these URLs, the check has reached the wrong cluster, and writes
-   * nothing.
-   */
+  /** The peer URLs of the restored members. If no running member has one, this is the wrong cluster, and the check writes nothing. */
   peerUrls?: readonly string[];
   /** Whether the check may pass without the members that cannot be reached from this host. */
   acceptsUnreached: boolean;
@@ -39,6 +36,7 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
   }
   const { members, equal } = assessCluster(await readMembers(cluster, { hash: 'auto', signal }));
   const { peerUrls } = expected;
+  // None of the running members has a restored peer URL, so this is another cluster.
   if (
     peerUrls &&
     members.length > 0 &&
@@ -58,6 +56,7 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
     return { state: 'waits', why: `The cluster has ${members.length} members instead of ${expected.members}.` };
   }
   const writeAuth = access.maintenanceAuth ?? access.auth;
+  // `writeKey` writes, reads and deletes a test key. Its time is not needed here. Only a failure has a `step`.
   const written = await writeKey(
     { ...access, ...(writeAuth === undefined ? {} : { auth: writeAuth }) },
     () => 0,

@@ -71,8 +71,10 @@ async function rehearse(
     fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
   }));
   // Time the restore under the conditions of a real recovery: the full snapshot is downloaded, and I/O is not throttled.
-  const workedMs = startWorkTimer();
-  const elapsedMs = (): number => workedMs() + (restore.unpacked?.key === plan.full.key ? restore.unpacked.fetchMs : 0);
+  const workTimerMs = startWorkTimer();
+  // If the snapshot was downloaded before this test, the time of that download is added.
+  const elapsedMs = (): number =>
+    workTimerMs() + (restore.unpacked?.key === plan.full.key ? restore.unpacked.fetchMs : 0);
   const { database } = await restoreAround({
     ...restore,
     inventory: { ...inventory, timelines },
@@ -87,9 +89,10 @@ async function rehearse(
   onProgress?.('boot', 0, 0);
   const etcd = await spawnScratchEtcd(path, address, { dataDir, quotaBytes: quotaToStartWith(database) });
   try {
-    const notServed = await awaitRead(etcd, access, { revision, signal });
-    if (notServed !== undefined) return { database, failure: failure('boot', `etcd ${etcdVersion} ${notServed}`) };
+    const readFailure = await awaitRead(etcd, access, { revision, signal });
+    if (readFailure !== undefined) return { database, failure: failure('boot', `etcd ${etcdVersion} ${readFailure}`) };
     const written = await writeKey(access, elapsedMs, signal);
+    // Only a failure has a `step`.
     if ('step' in written) return { database, failure: written };
     const recovery = { etcdVersion, restoreMs, recoveryMs: written.atMs };
     if (check === undefined) return { database, recovery };
@@ -126,7 +129,7 @@ export async function awaitRead(
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-      if (!etcd.running) return `did not start: ${await describeEnd(etcd)}`;
+      if (!etcd.running) return `did not start: ${await describeExit(etcd)}`;
       if (error.code === 'ETCD_AUTH' || performance.now() > deadlineMs) {
         return `does not serve: ${describeError(error)}`;
       }
@@ -159,7 +162,7 @@ export async function writeKey(
  * Describes why etcd exited. Only the message of its log entry is quoted, because other fields may hold keys, and test results are stored
  * unencrypted.
  */
-async function describeEnd(etcd: GuardedProcess): Promise<string> {
+async function describeExit(etcd: GuardedProcess): Promise<string> {
   const { code, signal } = await etcd.exited;
   const message = /"level":"(?:fatal|panic)".*?"msg":"([^"]*)"/.exec(etcd.log())?.[1];
   return `${signal ?? `exit code ${code}`}${message === undefined ? '' : `, ${message}`}`;

@@ -46,15 +46,16 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
       en: `The bucket keeps old object versions, which may include the missing backups, but those versions cannot be listed: ${view.error.message}`,
       zh: '该 bucket 保留有版本，其中可能有缺失的备份，但无法列出这些版本',
     };
-    return withMore(error, { what, remedy: ALLOW_VERSIONS, facts: { versions: 'unreadable' } });
+    return extendError(error, { what, remedy: ALLOW_VERSIONS, facts: { versions: 'unreadable' } });
   }
   const described = view.kind === 'read' ? describeChanges(view) : undefined;
   if (described === undefined) return error;
   const { what, remedy, asOf } = described;
   // If --store-as-of already selects a time before the files were deleted or replaced, those changes cannot have caused the error.
   const isBeforeChanges = (store.asOfMs ?? Infinity) <= Date.parse(asOf);
+  // A time before the changes can still be too early for any backup, so NO_BACKUP gets the hint unless the time is the suggested one.
   if (store.asOfMs === Date.parse(asOf) || (isBeforeChanges && error.code !== 'NO_BACKUP')) return error;
-  return withMore(error, {
+  return extendError(error, {
     what: {
       en: `The bucket keeps old object versions, which show that ${what.en}`,
       zh: `该 bucket 的历史版本显示，${what.zh}`,
@@ -69,7 +70,7 @@ export const ALLOW_VERSIONS: LocalizedText = {
   zh: '请使用有权列出和读取版本的凭证（s3:ListBucketVersions 与 s3:GetObjectVersion，或同类权限）。',
 };
 
-function withMore(
+function extendError(
   error: EtcdOpsError,
   { what, remedy, facts }: { what: LocalizedText; remedy: LocalizedText; facts: EtcdOpsError['facts'] },
 ): EtcdOpsError {

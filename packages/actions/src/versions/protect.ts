@@ -58,7 +58,6 @@ export interface Protected {
  * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. Planning
  * finds the locks that expire too early, and normally writes nothing. The exception is a bucket that does not report its default lock
  * period. To learn that period, a hold is written, and the lock that the bucket gives it is read.
- * @throws EtcdOpsError USAGE, NO_BACKUP; the errors of planning the restore, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {
   const { cluster, untilMs, mode } = protectRequestSchema.parse(request);
@@ -69,6 +68,7 @@ export async function planProtect(request: ProtectRequest, context: ProtectConte
       message: { en: `--until ${isoOf(untilMs)} is in the past`, zh: `--until ${isoOf(untilMs)} 已经过去` },
     });
   }
+  // Without a target, all points in time are protected, and no single restore is planned.
   const target = request.point ?? (untilMs === undefined ? undefined : { kind: 'latest' });
   const unstored = target && (await context.flush?.(target));
   const inventory = await readInventory(store, cluster, { signal });
@@ -85,15 +85,16 @@ export async function applyProtect(plan: ProtectPlan, context: ProtectContext): 
     signal,
     onProgress: (done) => onProgress?.(done, plan.changes.length),
   });
-  return await resultOf(plan, report, context);
+  return await describeOutcome(plan, report, context);
 }
 
 /** Describes the plan without applying it, and reports which revisions are currently protected by object locks. */
 export async function previewProtect(plan: ProtectPlan, context: ProtectContext): Promise<Protected> {
-  return await resultOf(plan, undefined, context);
+  return await describeOutcome(plan, undefined, context);
 }
 
-async function resultOf(
+/** Builds the result. `report` is undefined for a preview, which lists every planned change as if it had been made. */
+async function describeOutcome(
   { inventory, point, changes, sufficient, incomplete }: ProtectPlan,
   report: LockReport | undefined,
   { store, signal }: ProtectContext,

@@ -20,7 +20,6 @@ interface Options {
 /**
  * Refuses to restore "the newest state" if newer backups were deleted, and still exist as old object versions in a versioned bucket.
  * @returns a warning instead of refusing, if the request allows an older state or the bucket's object versions cannot be listed.
- * @throws EtcdOpsError NEWEST_NOT_RESTORABLE, CANCELLED.
  */
 export async function refuseHiddenNewer(
   store: ObjectStore,
@@ -32,7 +31,7 @@ export async function refuseHiddenNewer(
   if (found.kind === 'none') return [];
   if (found.kind === 'unknown') return [new Warning('versionsNotSeen', { code: found.code })];
   if (allowOlder === true) return [new Warning('newerHidden', { timeline: found.timeline, revision: found.revision })];
-  throw refusal(plan, found);
+  throw newerHiddenError(plan, found);
 }
 
 const UNREADABLE_VERSIONS = {
@@ -40,7 +39,10 @@ const UNREADABLE_VERSIONS = {
   zh: '该 bucket 以历史版本的形式保留着已删除的备份，但无法读取这些版本',
 };
 
-function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewer, { kind: 'hidden' }>): EtcdOpsError {
+function newerHiddenError(
+  { timeline, revision }: RestorePlan,
+  hidden: Extract<HiddenNewer, { kind: 'hidden' }>,
+): EtcdOpsError {
   const described = hidden.changes && describeChanges(hidden.changes);
   const remedy = described?.remedy ?? ALLOW_VERSIONS;
   const versions =
@@ -51,14 +53,14 @@ function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewe
           zh: `该 bucket 的历史版本显示，${described.what.zh}`,
         };
   const laterTimeline = hidden.timeline === timeline ? undefined : hidden.timeline;
-  const reach = {
+  const hiddenUpTo = {
     en: `revision ${hidden.revision}${laterTimeline === undefined ? '' : ` of timeline ${laterTimeline}`}`,
     zh: `${laterTimeline === undefined ? '' : `时间线 ${laterTimeline} 的`} revision ${hidden.revision}`,
   };
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: {
-      en: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${reach.en}. ${versions.en}`,
-      zh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${reach.zh}。${versions.zh}`,
+      en: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${hiddenUpTo.en}. ${versions.en}`,
+      zh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${hiddenUpTo.zh}。${versions.zh}`,
     },
     remedy: (say) => ({
       en: `${remedy.en} To accept the older state without the deleted backups, give ${say.option('allow-older')} to \`restore\` or \`ensure\`.`,

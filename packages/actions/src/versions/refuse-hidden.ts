@@ -3,7 +3,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS, type VersionsContext } from './explain-by-versions.ts';
 
-const NEW_NAME = {
+const NEW_NAME_ADVICE = {
   en: 'If you do want to start a new, empty cluster, use a different --cluster-name.',
   zh: '若确实要重新开始，请换一个 --cluster-name。',
 };
@@ -18,16 +18,17 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
   const { store, cluster, signal } = context;
   const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });
   if (view.kind === 'unversioned') return [];
-  if (view.kind === 'unreadable') return await withoutListing(context, view);
+  if (view.kind === 'unreadable') return await checkWithoutListing(context, view);
   const described = describeChanges(view);
   if (!view.hadBackups && described === undefined) return [];
+  // The versions have backups, but none was deleted or replaced. `--store-as-of` must then select a time without them.
   const { what, remedy } = described ?? OTHER_TIME;
   throw new EtcdOpsError('NO_BACKUP', {
     message: {
       en: `Refusing to start a new, empty cluster. ${store.description} shows no backup of ${cluster}, but its old object versions contain backups: ${what.en}`,
       zh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}`,
     },
-    remedy: { en: `${remedy.en} ${NEW_NAME.en}`, zh: `${remedy.zh}${NEW_NAME.zh}` },
+    remedy: { en: `${remedy.en} ${NEW_NAME_ADVICE.en}`, zh: `${remedy.zh}${NEW_NAME_ADVICE.zh}` },
     facts: { cluster, versions: 'changed', storeAsOf: described?.asOf },
   });
 }
@@ -44,20 +45,20 @@ const OTHER_TIME = {
  * Decides from `cluster.json` whether a repository ever existed. This is the fallback if object versions cannot be listed. Bucket policies
  * that were written for earlier releases of etcd-ops do not allow that listing.
  */
-async function withoutListing(
+async function checkWithoutListing(
   { store, cluster }: VersionsContext,
   { error, versioning }: Extract<VersionsView, { kind: 'unreadable' }>,
 ): Promise<LocalizedText[]> {
-  const record = clusterRecordKey(cluster);
-  // If the store cannot report delete markers, `cluster.json` is assumed to be hidden behind one whenever the bucket is known to be
-  // versioned.
-  const isHidden = async (): Promise<boolean> => (await store.versions?.isHidden(record)) ?? versioning !== undefined;
-  const isNew = error.code === 'STORE_DENIED' && (await store.stat(record)) === undefined && !(await isHidden());
+  const recordKey = clusterRecordKey(cluster);
+  // If the store cannot report delete markers, `cluster.json` is assumed to be hidden whenever the bucket is known to be versioned.
+  const isHidden = async (): Promise<boolean> =>
+    (await store.versions?.isHidden(recordKey)) ?? versioning !== undefined;
+  const isNew = error.code === 'STORE_DENIED' && (await store.stat(recordKey)) === undefined && !(await isHidden());
   if (isNew) {
     return [
       {
-        en: `The bucket's object versions cannot be listed; the repository is treated as new, because ${record} does not exist and is not known to have been deleted`,
-        zh: `无法列出 bucket 的版本；${record} 不存在，也没有它被删除的迹象，因此视为新仓库`,
+        en: `The bucket's object versions cannot be listed; the repository is treated as new, because ${recordKey} does not exist and is not known to have been deleted`,
+        zh: `无法列出 bucket 的版本；${recordKey} 不存在，也没有它被删除的迹象，因此视为新仓库`,
       },
     ];
   }
@@ -66,7 +67,7 @@ async function withoutListing(
       en: `Refusing to start a new, empty cluster, because backups of ${cluster} may be hidden in the bucket's old object versions. ${error.message}`,
       zh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本`,
     },
-    remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}` },
+    remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME_ADVICE.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME_ADVICE.zh}` },
     cause: error.cause,
   });
 }

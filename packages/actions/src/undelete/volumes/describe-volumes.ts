@@ -26,18 +26,19 @@ export async function describeVolumes(
 ): Promise<Omit<VolumeReport, 'claims' | 'registryPrefixes'>> {
   if (saved.keys.every(({ location }) => location === undefined)) return {};
   const relations = new SavedRelations(saved, encryption);
+  // The key is the command that pauses the controller, so that each command is listed once.
   const owners = new Map<string, GitOpsOwner>();
-  const noteOwner = (...keys: string[]): GitOpsOwner | undefined => {
+  const recordGitOpsOwner = (...keys: string[]): GitOpsOwner | undefined => {
     const owner = relations.gitOpsOf(keys);
     if (owner !== undefined) owners.set(owner.pause.join(' '), owner);
     return owner;
   };
-  const kept: VolumeReport['volumes'] = [];
+  const reportedVolumes: VolumeReport['volumes'] = [];
   for (const { key, claim, ...rest } of volumes) {
     const location = locateIn(claim, saved.registryPrefixes)!;
     const namespace = `${rootOf(location, saved.registryPrefixes)}/namespaces/${location.namespace}`;
-    const owner = noteOwner(claim, ...(await relations.usersOf(claim)), namespace, key);
-    kept.push({
+    const owner = recordGitOpsOwner(claim, ...(await relations.usersOf(claim)), namespace, key);
+    reportedVolumes.push({
       key: latin1KeyText(key),
       claim: latin1KeyText(claim),
       ...rest,
@@ -47,7 +48,7 @@ export async function describeVolumes(
   const replaced: VolumeReport['replacedClaims'] = [];
   for (const { key, ...rest } of replacedClaims.slice(0, REPLACED_MAX)) {
     const users = await relations.usersOf(key);
-    noteOwner(key, ...users);
+    recordGitOpsOwner(key, ...users);
     replaced.push({
       key: latin1KeyText(key),
       ...rest,
@@ -55,11 +56,11 @@ export async function describeVolumes(
       revision: revisionWith(key, saved),
     });
   }
-  for (const { key } of pendingDeletions) noteOwner(key);
-  for (const { key } of steps) noteOwner(key.toString('latin1'));
+  for (const { key } of pendingDeletions) recordGitOpsOwner(key);
+  for (const { key } of steps) recordGitOpsOwner(key.toString('latin1'));
   const pending = pendingDeletions.map(({ key, object: _object, ...rest }) => ({ key: latin1KeyText(key), ...rest }));
   return {
-    ...(kept.length > 0 && { volumes: kept }),
+    ...(reportedVolumes.length > 0 && { volumes: reportedVolumes }),
     ...(pending.length > 0 && { pendingDeletions: pending }),
     ...(replaced.length > 0 && { replacedClaims: replaced }),
     ...(owners.size > 0 && { gitOps: [...owners.values()].slice(0, OWNERS_MAX) }),
@@ -73,6 +74,6 @@ export async function describeVolumes(
 function revisionWith(name: string, { keys, moment, deletions = [] }: SavedKeys): number {
   const bytes = Buffer.from(name, 'latin1');
   const { modRevision } = keys.find(({ key }) => key.equals(bytes))!;
-  const later = [moment.facts, ...deletions].flatMap(({ revision }) => (revision >= modRevision ? revision : []));
-  return later.length === 0 ? modRevision : Math.min(...later);
+  const candidates = [moment.facts, ...deletions].flatMap(({ revision }) => (revision >= modRevision ? revision : []));
+  return candidates.length === 0 ? modRevision : Math.min(...candidates);
 }

@@ -59,23 +59,33 @@ export async function keepVolumes<Report extends VolumeReport>(
   const volumes = structuredClone(report.volumes);
   const pendingDeletions = structuredClone(report.pendingDeletions);
   await eachOf(volumes?.filter(({ state }) => state === 'endangered') ?? [], async (one) => {
-    Object.assign(one, await keep(locate(one.key, report), access));
+    Object.assign(one, await retainVolume(locate(one.key, report), access));
   });
-  const isAllowed = ({ lostOwner }: Pending): boolean =>
+  // An object whose owner is gone can be kept only as an orphan, which needs its own confirmation.
+  const mayCancel = ({ lostOwner }: Pending): boolean =>
     request.cancelDeletion === true && (lostOwner === undefined || request.orphans === true);
-  await eachOf(pendingDeletions?.filter(isAllowed) ?? [], async (one) => {
-    const isCancelled = await cancel(locate(one.key, report), { orphans: one.lostOwner !== undefined }, access);
+  await eachOf(pendingDeletions?.filter(mayCancel) ?? [], async (one) => {
+    const isCancelled = await cancelPendingDeletion(
+      locate(one.key, report),
+      { orphans: one.lostOwner !== undefined },
+      access,
+    );
     one.action = isCancelled ? 'cancelled' : 'missed';
   });
   return { ...report, ...(volumes && { volumes }), ...(pendingDeletions && { pendingDeletions }) };
 }
 
-async function keep(location: ObjectLocation, access: VolumeAccess): Promise<Pick<Volume, 'state' | 'wasReleased'>> {
+/** Sets one volume's policy to Retain, and retries after a conflict. If that fails, the volume stays `endangered`. */
+async function retainVolume(
+  location: ObjectLocation,
+  access: VolumeAccess,
+): Promise<Pick<Volume, 'state' | 'wasReleased'>> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const volume = await access(location);
     if (volume === undefined) return { state: 'lost' };
     if (volume === 'unreadable') break;
     const policy = erasingPolicyOf(volume.object);
+    // The volume's policy does not erase the disk, so there is nothing to change.
     if (policy === undefined) return { state: 'kept' };
     const wasReleased = isReleased(volume.object);
     if (await volume.setPolicies(keeping(policy, wasReleased))) {
@@ -85,7 +95,12 @@ async function keep(location: ObjectLocation, access: VolumeAccess): Promise<Pic
   return { state: 'endangered' };
 }
 
-async function cancel(location: ObjectLocation, options: { orphans: boolean }, access: VolumeAccess): Promise<boolean> {
+/** Returns whether the object exists and is no longer being deleted. Conflicting writes are retried. */
+async function cancelPendingDeletion(
+  location: ObjectLocation,
+  options: { orphans: boolean },
+  access: VolumeAccess,
+): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const found = await access(location);
     if (found === undefined || found === 'unreadable') return false;
@@ -119,6 +134,7 @@ export async function returnVolumes<Report extends VolumeReport>(
   };
   await pollUntil(restorePolicies, { everyMs: BINDING_POLL_MS, timeoutMs: BINDING_MS_MAX, signal, clock });
   const byClaim = new Map(volumes.map((one) => [one.claim, one]));
+  // Update what the report says about each claim's data from the final state of its volume.
   const claims = report.claims?.map((one) => {
     const { state, wasReleased } = byClaim.get(one.key) ?? {};
     if (state === 'lost') return { ...one, data: 'gone' as const };
@@ -150,14 +166,16 @@ async function restorePolicy(
     await access(locate(boundClaim.key, report)),
     await access(locate(boundClaim.namespaceKey, report)),
   ];
-  if (typeof claim !== 'object') return 'kept';
+  if (typeof claim !== 'object') return 'kept'; // The claim is missing or unreadable.
   const isAnyTerminating = [volume, claim, namespace].some(
     (one) => typeof one === 'object' && factsOf(one.object).isBeingDeleted,
   );
   const { uid } = factsOf(claim.object);
+  // An empty uid means that the volume is reserved for the claim by name, and is not bound yet.
   const isClaimOfVolume = volumeNameOf(claim.object) === location.name && [uid, ''].includes(boundClaim.uid);
   if (isAnyTerminating || !isClaimOfVolume || condemningPodOf(claim.object) !== undefined) return 'kept';
   if (boundClaim.uid !== uid || !isBound(volume.object)) return 'unbound';
+  // `formerPolicy` is the policy from before Retain was set. It is undefined if the policy was not changed.
   const formerPolicy = formerPolicyOf(volume.object);
   if (formerPolicy !== undefined && (keptFrom !== undefined || wasReleased === true)) return 'bound-and-kept';
   return formerPolicy === undefined || (await volume.setPolicies(returning(formerPolicy))) ? 'bound' : 'unbound';

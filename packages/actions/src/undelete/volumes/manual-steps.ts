@@ -17,7 +17,7 @@ export interface ManualStep {
 }
 
 const RETAIN_PATCH = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
-const objectName = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+const lastSegment = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
 /** Returns the steps that pause GitOps controllers, whose next sync would undo the writes. */
 export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
@@ -33,13 +33,15 @@ export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
 /** Returns the steps for volumes that keep the policy Retain until the user restores their original reclaim policy. */
 export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: VolumeReport): ManualStep[] {
   const unrestoredClaims = new Set([...claims, ...replacedClaims].map(({ key }) => key));
+  // These volumes stay Retain, because their disk may be gone (`wasReleased`) or GitOps may prune their claim (`keptFrom`).
   const retained = volumes.filter(
     ({ state, wasReleased, keptFrom }) =>
       state !== 'lost' && state !== 'bound' && (wasReleased ?? keptFrom) !== undefined,
   );
+  // Volumes that stay Retain for the same reasons share one step.
   return [...Map.groupBy(retained, ({ wasReleased, keptFrom }) => `${wasReleased} ${keptFrom}`).values()].map(
     (group) => {
-      const named = group.map((one) => ({ ...one, name: objectName(one.key) }));
+      const named = group.map((one) => ({ ...one, name: lastSegment(one.key) }));
       const names = named.map(({ name }) => name).join(', ');
       const { wasReleased, keptFrom } = group[0]!;
       const sentences: LocalizedText[] = [];
@@ -55,8 +57,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
           zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
         });
       }
-      // Suggest restoring the reclaim policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the
-      // volume.
+      // Suggest restoring the policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the volume.
       const commands = returnCommands(
         named.filter(({ state, claim }) => state === 'kept' && !unrestoredClaims.has(claim)),
       );
@@ -87,17 +88,17 @@ export function oldDiskSteps(
   const objectsOf = (keys: readonly string[]): string[] =>
     [...new Set(keys)].map((key) => describeLocation(locate(key)));
   const isStatefulSet = (key: string): boolean => locate(key).kind === 'StatefulSet';
+  // The claims of one namespace and revision share one step, because one undelete restores them together.
   return [...Map.groupBy(replacedClaims, ({ key, revision }) => `${locate(key).namespace} ${revision}`).values()].map(
     (group) => {
       const [namespace, { revision }] = [locate(group[0]!.key).namespace!, group[0]!];
       const [claims, users] = [group.map(({ key }) => key), group.flatMap((one) => one.users)];
       const newVolumes = group.flatMap(({ newVolume }) => newVolume ?? []);
-      // Delete only the pods that use these PersistentVolumeClaims. Deleting the StatefulSet could also delete the claims of its healthy
-      // replicas.
+      // Delete only the pods that use these claims. Deleting the StatefulSet could also delete the claims of its healthy replicas.
       const pods = group.flatMap((one) =>
-        one.users.filter(isStatefulSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
+        one.users.filter(isStatefulSet).flatMap((set) => podOf(lastSegment(one.key), lastSegment(set))),
       );
-      const remove = ['kubectl', 'delete', '-n', namespace, '--ignore-not-found'];
+      const kubectlDelete = ['kubectl', 'delete', '-n', namespace, '--ignore-not-found'];
       const request = {
         namespace: [namespace],
         kind: objectsOf([...users, ...claims]),
@@ -105,18 +106,23 @@ export function oldDiskSteps(
         revision,
         ...(timeline !== undefined && { timeline }),
       };
-      const [names, oldVolumes] = [claims.map(objectName).join(', '), group.map(({ volume }) => volume).join(', ')];
+      const [names, oldVolumes] = [claims.map(lastSegment).join(', '), group.map(({ volume }) => volume).join(', ')];
       return {
         text: {
           en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${oldVolumes}. To switch back to the old disk, pause every other workload or controller that uses or creates the claim, and run these commands. The commands do not delete the new disk:`,
           zh: `${namespace} 中的 PVC ${names} 已被重新创建，【不含原数据】；原数据在 ${oldVolumes} 上。若要换回，请先暂停其他使用或创建该 PVC 的程序，再执行以下命令。新磁盘也会保留：`,
         },
         commands: [
+          // Protect the new disks, delete the StatefulSets but not their pods, delete the claims and their users, and undelete them.
           ...(newVolumes.length > 0 ? [['kubectl', 'patch', 'pv', ...newVolumes, '-p', RETAIN_PATCH]] : []),
           ...(users.some(isStatefulSet)
-            ? [[...remove, '--cascade=orphan', ...objectsOf(users.filter(isStatefulSet))]]
+            ? [[...kubectlDelete, '--cascade=orphan', ...objectsOf(users.filter(isStatefulSet))]]
             : []),
-          [...remove, ...new Set(pods), ...objectsOf([...users.filter((key) => !isStatefulSet(key)), ...claims])],
+          [
+            ...kubectlDelete,
+            ...new Set(pods),
+            ...objectsOf([...users.filter((key) => !isStatefulSet(key)), ...claims]),
+          ],
           undeleteCommand(request, flags),
         ],
       };
@@ -129,6 +135,7 @@ export function oldDiskSteps(
  * volumeClaimTemplate, the StatefulSet's first pod is assumed.
  */
 function podOf(claim: string, set: string): string {
+  // A claim from a template is named `<template>-<set>-<ordinal>`, and its pod `<set>-<ordinal>`.
   const pod = `${set}-${claim.slice(claim.lastIndexOf('-') + 1)}`;
   return `pods/${claim.endsWith(`-${pod}`) ? pod : `${set}-0`}`;
 }
