@@ -6,13 +6,14 @@ import { advance } from './repository-metrics.ts';
 /** Updates the metrics from one entry of the task history. Entries MUST come in order. */
 export function noteResult(metrics: HistoryMetrics, result: TaskResult): void {
   const { cluster } = result;
+  // Each `find` in a list of known values drops the values of newer releases, so that the metrics' labels stay a fixed set.
   const kind = DISPATCHED_KINDS.find((one) => one === result.kind);
   if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
   if (!result.ok) {
     // Create the time series for the last success even if there was none, with the value 0. The alert rules of version 0.9 compare the last
     // failure with the last success, and would not fire if that series were missing.
-    advance(metrics.success, { cluster, kind }, 0);
+    advance(metrics.success, { cluster, kind }, 0); // `advance` never lowers an existing value.
     return metrics.failure.set({ cluster, kind }, atSeconds);
   }
   metrics.success.set({ cluster, kind }, atSeconds);
@@ -22,12 +23,12 @@ export function noteResult(metrics: HistoryMetrics, result: TaskResult): void {
   if (kind === 'verify') noteVerify(metrics, { cluster, atSeconds }, readSummary(kind, result.summary));
 }
 
-interface Finished {
+interface FinishedTask {
   cluster: string;
   atSeconds: number;
 }
 
-function noteFull(metrics: HistoryMetrics, finished: Finished, summary: TaskSummary<'full'>): void {
+function noteFull(metrics: HistoryMetrics, finished: FinishedTask, summary: TaskSummary<'full'>): void {
   const { cluster, atSeconds } = finished;
   noteUpload(metrics, { ...finished, kind: 'full' }, summary);
   if (summary.keys !== undefined) metrics.keys.set({ cluster }, summary.keys);
@@ -35,9 +36,10 @@ function noteFull(metrics: HistoryMetrics, finished: Finished, summary: TaskSumm
   if (verdict !== undefined) metrics.edge.set({ cluster, verdict }, atSeconds);
 }
 
-function noteDelta(metrics: HistoryMetrics, finished: Finished, summary: TaskSummary<'delta'>): void {
+function noteDelta(metrics: HistoryMetrics, finished: FinishedTask, summary: TaskSummary<'delta'>): void {
   const { cluster, atSeconds } = finished;
   noteUpload(metrics, { ...finished, kind: 'delta' }, summary);
+  // A start is a point at which the capture began anew, for example after a fork.
   // `LossMetrics` decides which starts are gaps in the backups.
   for (const { cause: reported } of summary.starts ?? []) {
     const cause = START_CAUSES.find((one) => one === reported);
@@ -47,7 +49,7 @@ function noteDelta(metrics: HistoryMetrics, finished: Finished, summary: TaskSum
 
 function noteUpload(
   metrics: HistoryMetrics,
-  { cluster, atSeconds, kind }: Finished & { kind: 'full' | 'delta' },
+  { cluster, atSeconds, kind }: FinishedTask & { kind: 'full' | 'delta' },
   { revision, bytes, alarms = [] }: TaskSummary<'full' | 'delta'>,
 ): void {
   for (const { what } of alarms) metrics.deletion.set({ cluster, what }, atSeconds);
@@ -57,7 +59,11 @@ function noteUpload(
   if (revision !== undefined) metrics.revision.set({ cluster, kind }, revision);
 }
 
-function noteVerify(metrics: HistoryMetrics, { cluster, atSeconds }: Finished, summary: TaskSummary<'verify'>): void {
+function noteVerify(
+  metrics: HistoryMetrics,
+  { cluster, atSeconds }: FinishedTask,
+  summary: TaskSummary<'verify'>,
+): void {
   const overallVerdict = VERIFY_VERDICTS.find((one) => one === summary.verdict);
   if (overallVerdict !== undefined) metrics.verify.set({ cluster, verdict: overallVerdict }, atSeconds);
   for (const { verdict: reported } of summary.proofs ?? []) {

@@ -18,10 +18,7 @@ interface StoredFull {
 }
 
 interface ClusterLosses {
-  /**
-   * The jumps in etcd's revision numbers that are not classified yet. Only the next full snapshot shows whether a jump is a gap or a
-   * restore.
-   */
+  /** The jumps that are not classified yet. Only the next full snapshot shows whether a jump is a gap or a restore. */
   jumps: Jump[];
   newestFull?: StoredFull;
   /**
@@ -61,9 +58,11 @@ export class LossMetrics {
     this.#noteJumps(result, losses);
   }
 
+  /** Classifies the open jumps as a restore (dropped), as a gap (the metric is set), or as still unknown (kept for later). */
   #noteJumps(result: TaskResult, losses: ClusterLosses): void {
     const { cluster, kind, ok } = result;
     const atMs = Date.parse(result.finishedAt);
+    // `readSuccess` returns an empty summary unless this is a successful delta task.
     const { starts = [] } = readSuccess('delta', result);
     const newJumps = starts
       .filter(({ cause }) => cause === 'gap')
@@ -71,15 +70,18 @@ export class LossMetrics {
     const { timeline = 0, revision = 0, origins = [] } = losses.newestFull ?? {};
     const unclassified: Jump[] = [];
     for (const jump of [...losses.jumps, ...newJumps]) {
+      // The jump is the revision bump of a restore, so nothing was lost.
       if (timeline === jump.timeline && findBump(origins, jump) !== undefined) continue;
-      const hasFull = timeline > jump.timeline || (timeline === jump.timeline && revision > jump.after);
+      const hasLaterFull = timeline > jump.timeline || (timeline === jump.timeline && revision > jump.after);
+      // Stop waiting for a full snapshot if it has failed or takes too long.
       const isOverdue = (kind === 'full' && !ok) || atMs - jump.atMs >= FULL_WAIT_MS;
-      if (hasFull || isOverdue) this.#metrics.started.set({ cluster, cause: 'gap' }, atMs / 1_000);
+      if (hasLaterFull || isOverdue) this.#metrics.started.set({ cluster, cause: 'gap' }, atMs / 1_000);
       else unclassified.push(jump);
     }
     losses.jumps = unclassified;
   }
 
+  /** Clears the losses that this full snapshot resolves, and records the new ones. `lost` is the time of the loss, or 0 for none. */
   #noteFull(result: TaskResult, losses: ClusterLosses): void {
     const { cluster, summary } = result;
     const { lost } = this.#metrics;

@@ -12,6 +12,7 @@ export function noteLastStored(metrics: HistoryMetrics, cluster: string, last: L
     const backup: LastStored['full'] = last[kind];
     if (backup === undefined) continue;
     const isLater = advance(metrics.success, { cluster, kind }, backup.timeMs);
+    // The task history already has a newer backup. Its values stay, unless it has not reported any.
     if (!isLater && metrics.revision.value({ cluster, kind }) !== undefined) continue;
     metrics.revision.set({ cluster, kind }, backup.revision);
     metrics.bytes.set({ cluster, kind }, backup.bytes);
@@ -29,9 +30,7 @@ export function forgetLastStored({ success, revision, bytes, keys, proof, starte
   for (const gauge of [success, revision, bytes, keys, proof, started, restored]) gauge.reset();
 }
 
-/**
- * Sets a gauge to a timestamp, unless the timestamp is unknown or the gauge already has a later value. Returns whether the gauge was set.
- */
+/** Sets a gauge to a timestamp, unless the timestamp is unknown or the gauge has a later value. Returns whether the gauge was set. */
 export function advance<L extends Labels>(
   gauge: GaugeMetric<L>,
   labels: LabelsOf<L>,

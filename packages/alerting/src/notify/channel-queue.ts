@@ -50,7 +50,7 @@ export class ChannelQueue {
   readonly #name: string;
   readonly #channel: Channel;
   readonly #options: QueueOptions;
-  #tail: Promise<unknown> = Promise.resolve();
+  #lastQueued: Promise<unknown> = Promise.resolve();
   /** The newest batch. Events are added to it until it is sent. */
   #openBatch: Batch | undefined;
   #queuedEvents = 0;
@@ -83,6 +83,7 @@ export class ChannelQueue {
       });
       return Promise.resolve(false);
     }
+    // Events join the open batch only if they share its abort signal and fit into the same call.
     if (this.#openBatch?.signal !== signal || this.#openBatch.events.length + events.length > EVENTS_MAX) {
       this.#openBatch = this.#enqueueBatch(signal);
     }
@@ -114,6 +115,7 @@ export class ChannelQueue {
     });
   }
 
+  /** Queues an empty batch. `deliver` fills its `events` array until the batch's turn comes. */
   #enqueueBatch(signal: AbortSignal): Batch {
     const events: NotifiedEvent[] = [];
     const isDelivered = this.#enqueue(signal, async () => {
@@ -123,15 +125,16 @@ export class ChannelQueue {
     return { events, signal, isDelivered };
   }
 
+  /** Runs `work` after all earlier work, and no sooner than one interval after the last call. */
   #enqueue<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
     const { clock, settings } = this.#options;
-    const turn = this.#tail.then(async () => {
+    const turn = this.#lastQueued.then(async () => {
       // Use the monotonic clock, because the wall clock may have been set back since the last call.
       const pauseMs = settings.intervalMs - (monotonicMs(clock) - this.#lastCallMs);
       if (pauseMs > 0) await clock.sleep(pauseMs, signal).catch(() => undefined);
       return await work();
     });
-    this.#tail = turn.catch(() => undefined);
+    this.#lastQueued = turn.catch(() => undefined);
     return turn;
   }
 
@@ -157,6 +160,7 @@ export class ChannelQueue {
     return false;
   }
 
+  /** Makes one call to the receiver, and records whether the channel is failing. */
   async #call(events: NotifiedEvent[], signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#options;
     this.#lastCallMs = monotonicMs(clock);
@@ -206,6 +210,7 @@ function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   return backoffMs(attempt, { firstMs: RATE_LIMIT_PAUSE_MS_FIRST, maxMs: RATE_LIMIT_PAUSE_MS_MAX, factor: 4 });
 }
 
+/** Derives the id from the ids of the events, so that a retry has the same id. */
 function notificationId(events: readonly NotifiedEvent[]): string {
   const ids = JSON.stringify(events.map(({ id }) => id));
   return createHash('sha256').update(ids).digest('hex').slice(0, 32);

@@ -1,3 +1,4 @@
+/** Matches the error codes of Node.js for a TLS certificate whose CA is not trusted. */
 const UNKNOWN_ISSUER = /SELF_SIGNED|UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/;
 
 /** Why a notification was not delivered, without secrets. */
@@ -17,6 +18,7 @@ export class DeliveryError extends Error {
 
 /** Returns only the code or name of an error, because the error's message would reveal the secret webhook URL. */
 export function reasonOf(error: unknown): string {
+  // `fetch` wraps the network error, which has the code, in `cause`.
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   if (cause instanceof Error && 'code' in cause && typeof cause.code === 'string') {
     return UNKNOWN_ISSUER.test(cause.code) ? `${cause.code} (the CA is not in the system's trust store)` : cause.code;

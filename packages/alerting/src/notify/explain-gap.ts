@@ -19,12 +19,14 @@ export async function explainGap(
 ): Promise<LocalizedEvent> {
   const { problem, cluster = '', at } = event;
   if (problem?.id !== 'gap') return event;
+  // The missing revisions lie between `after` and `before`.
   const { after, before = after } = problem.facts;
   do {
     const full = await lastDone(bus)
       .get(lastDoneKey('full', cluster))
       .catch(() => undefined);
     const { revision = 0, origins = [] } = readSummary('full', full?.value.summary);
+    // The newest full snapshot was taken after the jump, so its origins would include the restore.
     if (revision > after) {
       const bump = findBump(origins, { after, before });
       return bump === undefined ? event : eventOfRestore(event, bump);
@@ -34,10 +36,7 @@ export async function explainGap(
   return event;
 }
 
-/**
- * Returns the restore whose revision bump explains a jump from the revision `after` to the revision `before`. If there is such a restore,
- * no revision was lost.
- */
+/** Returns the restore whose revision bump explains a jump from `after` to `before`. If there is one, no revision was lost. */
 export function findBump(
   origins: readonly Origin[],
   { after, before }: { after: number; before: number },
@@ -49,10 +48,11 @@ export function findBump(
 
 function eventOfRestore(gap: LocalizedEvent, origin: Origin): LocalizedEvent {
   const { startsAt, source } = origin;
+  // `source` is set if the cluster was restored from another timeline. The revision 0 means that the data matches no backup.
   const { revision, isLowerBound } = source ?? origin;
   const { problem: _, ...event } = gap;
   const { cluster } = event;
-  const state =
+  const restoredTo =
     revision === 0 && !isLowerBound
       ? { en: 'from data that is not in its backups', zh: '自身备份之外的数据' }
       : {
@@ -60,8 +60,8 @@ function eventOfRestore(gap: LocalizedEvent, origin: Origin): LocalizedEvent {
           zh: `${source ? `时间线 ${source.timeline} 的` : ''} revision ${revision}${isLowerBound ? ' 或更新的状态' : ''}`,
         };
   const text = {
-    en: `The cluster ${cluster} was restored ${state.en}, and its revision was bumped to ${startsAt}. The backups continue.`,
-    zh: `集群 ${cluster} 已恢复到${state.zh}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
+    en: `The cluster ${cluster} was restored ${restoredTo.en}, and its revision was bumped to ${startsAt}. The backups continue.`,
+    zh: `集群 ${cluster} 已恢复到${restoredTo.zh}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
   };
   return { ...event, id: event.id.replace(/^gap/, 'fork'), what: 'fork', text };
 }

@@ -7,10 +7,7 @@ import { isWebPage, readAddress, readBodyStart } from './webhook.ts';
 
 /** The heartbeat interval. It is short enough for a monitor that expects one call per minute. */
 const INTERVAL_MS = 30_000;
-/**
- * The HTTP statuses which suggest that the check was deleted from the external monitor. The monitor would then raise no alarm when the
- * heartbeats stop.
- */
+/** These statuses suggest that the check was deleted from the monitor, which would then raise no alarm when the heartbeats stop. */
 const PERMANENT_STATUSES = [401, 403, 404, 410];
 export const HEARTBEAT_CHANNEL = 'heartbeat';
 
@@ -28,7 +25,7 @@ export class Heartbeat {
   readonly #address: Address;
   readonly #options: HeartbeatOptions;
   #dueMs = -Infinity;
-  #isFailing = false;
+  #lastCallFailed = false;
   #hasSucceeded = false;
   #wasWebPage = false;
   #refusals: RejectedCalls = [];
@@ -59,15 +56,15 @@ export class Heartbeat {
       }
       this.#wasWebPage = isPage;
       this.#hasSucceeded = true;
-      this.#isFailing = false;
+      this.#lastCallFailed = false;
       this.#refusals = [];
     } catch (error) {
-      if (!this.#isFailing && !signal.aborted) logger.warn('heartbeat-failed', { reason: describeError(error) });
+      if (!this.#lastCallFailed && !signal.aborted) logger.warn('heartbeat-failed', { reason: describeError(error) });
       // Report repeated failures if no call has ever reached the external monitor. The monitor may not expect calls yet, and would then
       // raise no alarm itself.
-      const isUnusable = this.#isFailing && !this.#hasSucceeded;
-      this.#isFailing = true;
-      if (error instanceof DeliveryError && (isUnusable || !error.isTransient) && this.#refusals.length === 0) {
+      const hasNeverWorked = this.#lastCallFailed && !this.#hasSucceeded;
+      this.#lastCallFailed = true;
+      if (error instanceof DeliveryError && (hasNeverWorked || !error.isTransient) && this.#refusals.length === 0) {
         const since = new Date(clock.now()).toISOString();
         this.#refusals = [{ channel: HEARTBEAT_CHANNEL, since, reason: error.message }];
       }
@@ -92,6 +89,7 @@ export async function callHeartbeat(
     response = await proxiedFetch(url, { signal: AbortSignal.any([stop, responseTimeout(timeoutMs)]) });
     body = await readBodyStart(response);
   } catch (error) {
+    // The second argument of `DeliveryError` says whether a retry may succeed.
     throw new DeliveryError(`The heartbeat URL does not respond: ${reasonOf(error)}`, true);
   }
   if (!response.ok) {

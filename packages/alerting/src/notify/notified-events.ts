@@ -20,9 +20,7 @@ import { TEXT_LENGTH_MAX, renderProblem, type Wording } from './wording.ts';
 /** An event with its text in both languages. If the event causes a problem, the description of the problem is appended to `text`. */
 export type LocalizedEvent = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
 
-/**
- * Returns the notification events for a task result. The event ids depend only on the result, so a redelivered result gives the same ids.
- */
+/** Returns the notification events for a task result. Their ids depend only on the result, so a redelivery gives the same ids. */
 export function eventsOfResult(text: string): LocalizedEvent[] {
   const result = taskResultSchema.safeParse(tryParseJson(text)).data;
   return result === undefined || isCancelledJob(result) ? [] : describeResult(result);
@@ -43,6 +41,7 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
     if (failure === undefined) return [event];
     return [{ ...event, failure, problem: failedTaskProblem({ ...failure, of: taskKind, at }) }];
   }
+  // `readSuccess` returns an empty summary for a task of another kind, so at most one of these has content.
   const [full, delta] = [readSuccess('full', result), readSuccess('delta', result)];
   return [
     ...(full.alarms ?? delta.alarms ?? []).map((alarm) => eventOfAlarm(alarm, base)),
@@ -104,17 +103,25 @@ function eventOfAlarm(deletion: DeletionAlarm, base: TaskFields): LocalizedEvent
   };
 }
 
-function eventsOfLoss({ lostKeys: keys, otherCluster: ids }: TaskSummary<'full'>, base: TaskFields): LocalizedEvent[] {
+function eventsOfLoss(
+  { lostKeys: keyCounts, otherCluster: clusterIds }: TaskSummary<'full'>,
+  base: TaskFields,
+): LocalizedEvent[] {
   const { cluster, taskId, at } = base;
   const event = (id: string, problem: HealthProblem): LocalizedEvent => {
     return { ...base, id: `loss/${id}/${cluster}/${taskId}`, what: 'fork', text: heading(cluster, at), problem };
   };
   return [
-    keys && event('keys', { id: 'keys-lost', facts: { keys: keys.now, keysBefore: keys.before } }),
-    ids && event('cluster', { id: 'cluster-replaced', facts: { clusterId: ids.now, clusterIdBefore: ids.before } }),
+    keyCounts && event('keys', { id: 'keys-lost', facts: { keys: keyCounts.now, keysBefore: keyCounts.before } }),
+    clusterIds &&
+      event('cluster', {
+        id: 'cluster-replaced',
+        facts: { clusterId: clusterIds.now, clusterIdBefore: clusterIds.before },
+      }),
   ].filter((loss) => loss !== undefined);
 }
 
+/** Returns the event for a new start of the capture. Only a gap or a fork is reported. */
 function eventOfStart(
   { cause, timeline, revision, after, compacted }: NonNullable<TaskSummary<'delta'>['starts']>[number],
   base: TaskFields,
@@ -147,21 +154,24 @@ function proofsThatFailed(
     const en = 'a full snapshot does not match the previous full snapshot plus its deltas';
     return [{ reason: { en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' } }];
   }
+  // A test restore that failed on damaged data is left out if the damage itself is reported below.
   const failedRestores = proofs
     .filter((proof) => proof.verdict === 'failed' && !(proof.isDamaged === true && damage !== undefined))
     .map(({ to, outcome }) => {
-      const unusable = outcome?.failure?.problem;
+      const bootProblem = outcome?.failure?.problem;
       const differs = {
         en: `the data restored from the backups up to revision ${to} does not match the hash recorded from etcd`,
         zh: `从备份恢复至 revision ${to} 的数据与从 etcd 记录的哈希不一致`,
       };
-      return { reason: unusable === undefined ? differs : { en: unusable, zh: unusable } };
+      return { reason: bootProblem === undefined ? differs : { en: bootProblem, zh: bootProblem } };
     });
   if (damage !== undefined) return [...failedRestores, { damage }];
   if (failedRestores.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return failedRestores;
+  // The verification failed without naming a cause.
   return [{ reason: { en: `the verification ended with the verdict ${verdict}`, zh: `验证结果为 ${verdict}` } }];
 }
 
+/** Renders an event in the language of the notifications. An event with a lasting problem also gets the key of its alert. */
 export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording: Wording): NotifiedEvent {
   const { cluster } = event;
   const head = text[wording.language];

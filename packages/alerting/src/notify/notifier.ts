@@ -21,14 +21,9 @@ import type { Sender } from './sender.ts';
 const LINES_MAX = 100;
 const WAIT_MS = 5_000;
 const STANDBY_POLL_MS = 500;
-/**
- * The time after which JetStream redelivers an unacknowledged message. It is long enough for two notifications in a row, each with the
- * default retries.
- */
+/** JetStream redelivers an unacknowledged message after this time, which covers two notifications in a row with the default retries. */
 const ACK_WAIT_MS = 30 * 60_000;
-/**
- * The maximum age of an event that is still sent. Older events may be waiting in JetStream if notifications were switched off for a while.
- */
+/** Older events are not sent. They may be waiting in JetStream if notifications were switched off for a while. */
 const AGE_MS_MAX = 86_400_000;
 
 export interface NotifierOptions {
@@ -66,7 +61,7 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
   const { bus, signal, clock, logger, monitor } = options;
   const reader = { stream: source.stream, filter: source.filter, durable: NOTIFY_DURABLE, ackWaitMs: ACK_WAIT_MS };
   const unfinishedBatches = new Set<Promise<unknown>>();
-  const attempt = async (): Promise<void> => {
+  const readUntilStopped = async (): Promise<void> => {
     await ensureReader(bus, reader);
     while (!signal.aborted) {
       if (!monitor.isActiveSender) {
@@ -85,22 +80,24 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
       const events = await withoutFailuresOfRemoved(bus, [...eventsBySequence.values()].flat());
       const { gaps = [], others = [] } = Object.groupBy(events, ({ what }) => (what === 'gap' ? 'gaps' : 'others'));
       const deliveries = await send(others, options);
-      const finish = async (): Promise<void> => {
+      const deliverAndSettle = async (): Promise<void> => {
         deliveries.push(...(await send(await Promise.all(gaps.map((gap) => explainGap(gap, options))), options)));
         await Promise.all(deliveries);
+        // On shutdown, the delivery may be incomplete, so the messages go back to JetStream for the next sender.
         if (signal.aborted) batch.filter(hasEvents).giveBack();
         else await batch.filter(hasEvents).settle();
       };
       // Do not await the delivery, so that later events are not delayed by a slow channel, or by a gap report that waits for a full
       // snapshot. Nothing is lost in a crash, because JetStream redelivers unacknowledged messages.
-      const finished = finish()
+      const finished = deliverAndSettle()
         .catch(() => undefined)
         .finally(() => unfinishedBatches.delete(finished));
       unfinishedBatches.add(finished);
+      // Messages without events need no delivery, and are acknowledged at once.
       await batch.filter((sequence) => !hasEvents(sequence)).settle();
     }
   };
-  await retry(attempt, {
+  await retry(readUntilStopped, {
     signal,
     clock,
     shouldRetry: () => true,
@@ -128,7 +125,7 @@ async function withoutFailuresOfRemoved(bus: Bus, events: readonly LocalizedEven
 
 /** Waits until the fastest channel has finished, and returns the pending deliveries of all channels. */
 async function send(
-  all: readonly LocalizedEvent[],
+  candidates: readonly LocalizedEvent[],
   { settings, sender, monitor, signal }: NotifierOptions,
 ): Promise<Promise<void>[]> {
   const wanted = new Set<string>(eventsWanted(settings));
@@ -137,13 +134,14 @@ async function send(
   // A task failure is not sent if an alert already reports its cause.
   const isCovered = (event: LocalizedEvent): boolean =>
     event.what === 'failure' && findingsOf(event).some((finding) => monitor.covers(finding));
-  const events = all.filter((event) => wanted.has(event.what) && !isCovered(event));
+  const events = candidates.filter((event) => wanted.has(event.what) && !isCovered(event));
   const deliveries: Promise<void>[] = [];
   // One JetStream message can produce several events.
   for (let from = 0; from < events.length && !signal.aborted; from += EVENTS_MAX) {
     const part = events.slice(from, from + EVENTS_MAX);
     const channelDeliveries = sender.deliver(
       part.map((event) => renderEvent(event, monitor.wording)),
+      // The monitor records which channel has received each problem, so that it does not announce the problem there again.
       (channel) => part.flatMap(findingsOf).forEach((finding) => monitor.noteEvent(finding, [channel])),
       signal,
     );

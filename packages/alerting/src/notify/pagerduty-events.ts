@@ -24,11 +24,12 @@ export function isPagerDuty({ hostname, pathname }: URL): boolean {
  */
 export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[] {
   const { id, what, at, cluster, text, problem, incidents } = event;
-  const present = incidents?.present ?? problem?.key ?? id;
-  const ended = incidents?.ended ?? (what === 'test' || problem?.state === 'ended' ? [present] : []);
+  // An event without `incidents` is an incident of its own, which is keyed by its alert or else by its id.
+  const currentKey = incidents?.present ?? problem?.key ?? id;
+  const resolvedKeys = incidents?.ended ?? (what === 'test' || problem?.state === 'ended' ? [currentKey] : []);
   // The key is hashed, because it may exceed PagerDuty's limit of 255 characters.
   const incidentFields = (key: string) => ({ routing_key: routingKey, dedup_key: `etcd-ops/${hash('sha256', key)}` });
-  const resolves = ended.map((key) => ({ ...incidentFields(key), event_action: 'resolve' }));
+  const resolves = resolvedKeys.map((key) => ({ ...incidentFields(key), event_action: 'resolve' }));
   if (problem?.state === 'ended') return resolves;
   const payload = {
     summary: cut(`[etcd-ops] ${text.split('\n', 1)[0]}`, SUMMARY_BYTES_MAX),
@@ -40,5 +41,5 @@ export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[]
     class: problem?.id ?? what,
     custom_details: { text },
   };
-  return [{ ...incidentFields(present), event_action: 'trigger', client: 'etcd-ops', payload }, ...resolves];
+  return [{ ...incidentFields(currentKey), event_action: 'trigger', client: 'etcd-ops', payload }, ...resolves];
 }

@@ -36,9 +36,7 @@ export class Sender {
     return target?.chat === undefined ? {} : { webhook: 'chat' };
   }
 
-  /**
-   * Sets the metric that counts notifications. A daemon creates new metrics whenever it restarts its services, and then calls this again.
-   */
+  /** Sets the metric that counts notifications. A daemon calls this again with new metrics whenever it restarts its services. */
   countIn(counter: ProblemMetrics['notifications']): void {
     this.#counter = counter;
   }
@@ -50,6 +48,7 @@ export class Sender {
       const isDelivered = await queue.deliver(events, signal);
       if (isDelivered) onDelivered(channel);
       results.push(isDelivered);
+      // The events are counted once, when the last channel has finished. They count as dropped if any channel lost them.
       if (results.length < this.#queues.size || signal.aborted) return;
       this.#counter?.add({ result: results.includes(false) ? 'dropped' : 'told' }, events.length);
     });

@@ -26,20 +26,20 @@ const CONTINUATION = /^(?!\W?https?:\/\/|SEC)[!-~]+$/;
  * Returns the single URL in the text of a file. Error messages never quote the text, because it is a secret.
  * @param warn Called if several lines are joined into one URL. A warning is needed because a stray word looks the same as the rest of a
  * wrapped URL.
- * @throws EtcdOpsError CONFIG_INVALID
  */
 export function parseUrlFile(text: string, path: string, warn?: (warning: LocalizedText) => void): URL {
   const lines = text
     .split('\n')
-    .map((line, index) => ({ number: index + 1, value: unwrap(line) }))
+    .map((line, index) => ({ number: index + 1, value: stripPastedText(line) }))
     .filter(({ value }) => value !== '');
-  const joined = lines.length > 1 ? joinLines(text) : undefined;
-  if (joined !== undefined) {
+  // A file with several lines is first tried as one wrapped URL. Otherwise exactly one line must contain the URL.
+  const wrappedUrl = lines.length > 1 ? joinLines(text) : undefined;
+  if (wrappedUrl !== undefined) {
     warn?.({
       en: `${path} has several lines. The lines before the first comment were joined and read as one URL. Put the whole URL on a single line.`,
       zh: `${path} 有多行，第一条注释之前的各行被连成一个 URL。请只保留一个 URL 并写在一行内。`,
     });
-    return joined;
+    return wrappedUrl;
   }
   const urlLine = lines.find(({ value }) => /^https?:/i.test(value) && URL.canParse(value));
   if (urlLine === undefined) {
@@ -58,7 +58,8 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
 
 /** Joins a URL that is wrapped over several lines, up to the first comment. Version 0.5 accepted such files. */
 function joinLines(text: string): URL | undefined {
-  const [first = '', ...rest] = plainValue(text).split('\n#', 1)[0]!.split('\n').map(plainValue).filter(Boolean);
+  const beforeComment = plainValue(text).split('\n#', 1)[0]!;
+  const [first = '', ...rest] = beforeComment.split('\n').map(plainValue).filter(Boolean);
   const joined = first + rest.join('');
   const isWrapped = /^https?:\S*$/i.test(first) && rest.every((line) => CONTINUATION.test(line));
   return isWrapped && URL.canParse(joined) ? new URL(joined) : undefined;
@@ -68,7 +69,7 @@ function joinLines(text: string): URL | undefined {
  * Strips what is often pasted with a URL: a comment, the name of an environment variable, quotes, angle brackets from an email, and
  * backslashes from zsh.
  */
-function unwrap(line: string): string {
+function stripPastedText(line: string): string {
   const bare = plainValue(line)
     .replace(/(?:^|\s)#.*/, '')
     .replace(/^(?:export )?\w+=/, '');

@@ -33,7 +33,7 @@ export class Webhook {
   readonly #logger: Logger | undefined;
   #lastCallMs = -Infinity;
   /** The progress of the current notification, so that a retry continues with the first message that was not accepted. */
-  #progress = { id: '', messages: 0 };
+  #resumePoint = { id: '', messages: 0 };
 
   /**
    * @param logger Gets a warning if a receiver returns a web page. Without a logger, as for a test message, such a response fails the
@@ -52,23 +52,22 @@ export class Webhook {
     if (format === 'json') {
       headers.set('idempotency-key', notification.id);
     }
-    if (format === 'json' || this.#progress.id !== notification.id) {
-      this.#progress = { id: notification.id, messages: 0 };
+    // A JSON notification is a single call, so there is nothing to resume.
+    if (format === 'json' || this.#resumePoint.id !== notification.id) {
+      this.#resumePoint = { id: notification.id, messages: 0 };
     }
-    for (const compose of this.#callsOf(notification, webhook).slice(this.#progress.messages)) {
+    for (const buildRequest of this.#requestBuilders(notification, webhook).slice(this.#resumePoint.messages)) {
       const pauseMs = chat === undefined ? 0 : this.#lastCallMs + chat.paceMs - monotonicMs(this.#clock);
       if (pauseMs > 0) {
         await this.#clock.sleep(pauseMs, signal);
       }
-      await this.#post(compose(), webhook, signal).finally(() => (this.#lastCallMs = monotonicMs(this.#clock)));
-      this.#progress.messages++;
+      await this.#post(buildRequest(), webhook, signal).finally(() => (this.#lastCallMs = monotonicMs(this.#clock)));
+      this.#resumePoint.messages++;
     }
   }
 
-  /**
-   * Returns functions that build the HTTP requests. Each request is built just before it is sent, because its signature contains the time.
-   */
-  #callsOf(notification: Notification, { url, format, chat, secret }: LoadedWebhook): (() => Call)[] {
+  /** Returns functions that build the HTTP requests. Each is built just before it is sent, because its signature contains the time. */
+  #requestBuilders(notification: Notification, { url, format, chat, secret }: LoadedWebhook): (() => Call)[] {
     const textsFor = (service: ChatFormat): string[] =>
       chatMessages(notification.happenings, service, this.#settings.language ?? 'en');
     if (chat !== undefined) {
@@ -85,6 +84,7 @@ export class Webhook {
         .flatMap((event) => pagerDutyEvents(event, secret))
         .map((body) => () => ({ url, body }));
     }
+    // A Microsoft workflow may post to Teams or feed a program, so its body has the fields of both formats.
     const mayBeTeams = this.#settings.format === undefined && isMicrosoftWorkflow(url);
     return [() => ({ url, body: { ...notification, ...(mayBeTeams && teamsMessage(textsFor(CHATS.teams))) } })];
   }
@@ -105,8 +105,10 @@ export class Webhook {
     } catch (error) {
       throw new DeliveryError(`The webhook does not respond: ${reasonOf(error)}`, true);
     }
+    // Some chat services return 200 and put the real HTTP status into the body, where the pattern `failure` finds it.
     const status = Number(chat?.failure?.exec(answer)?.[1] ?? response.status);
     if (status >= 300) {
+      // The header is in seconds. If it is missing or is a date, the delay is 0, which means unknown.
       const retryAfterMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
       const isTransient = status >= 500 || status === 408 || status === 429;
       throw new DeliveryError(
@@ -140,10 +142,12 @@ export function isWebPage(answer: string): boolean {
   return (
     answer.trimStart().startsWith('<') &&
     /<(?:!doctype\s+html|html|head|body|title|meta|script|form)[\s>]/i.test(answer) &&
+    // The page must have more text than an acknowledgement such as `<html>200 OK</html>`.
     !/^(?:(?:20\d|ok|success|accepted|received)[\s.!]*)+$/i.test(answer.replaceAll(/<[^<>]*>/g, '').trim())
   );
 }
 
+/** Reads a response body, and stops soon after `ANSWER_BYTES_MAX`. */
 export async function readBodyStart({ body }: Response): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -154,14 +158,12 @@ export async function readBodyStart({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-/**
- * Checks the error code in a chat service's response. Most services return status 200 even for errors, so only code 0 means that the
- * message was accepted.
- */
+/** Checks the code in a chat service's response. Most services return status 200 even for errors, so only code 0 means success. */
 function requireAccepted(answer: string, { title, codeFields, rateCodes, causes }: ChatFormat): void {
   if (codeFields.length === 0) return;
   const fields = parseFields(answer);
-  const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((value) => value !== undefined)), 10);
+  const codeValue = codeFields.map((name) => fields[name]).find((value) => value !== undefined);
+  const code = Number.parseInt(String(codeValue), 10);
   if (code === 0) return;
   if (Number.isNaN(code)) {
     throw new DeliveryError(`The webhook returned HTTP 200, but the response is not in the format of ${title}`, true);
@@ -185,10 +187,7 @@ interface LoadedWebhook {
   secret: string | undefined;
 }
 
-/**
- * Reads the files of a webhook.
- * @throws EtcdOpsError CONFIG_INVALID
- */
+/** Reads the files of a webhook. */
 export async function readWebhook({
   headersFile,
   secretFile,
@@ -200,25 +199,24 @@ export async function readWebhook({
     headersFile === undefined ? {} : parseHeaders(await readSettingsFile(headersFile), headersFile),
   );
   headers.set('content-type', 'application/json');
-  const name = format ?? chatFormatOf(url) ?? (isPagerDuty(url) ? 'pagerduty' : 'json');
+  const formatName = format ?? chatFormatOf(url) ?? (isPagerDuty(url) ? 'pagerduty' : 'json');
   const secret = secretFile === undefined ? undefined : readValue(await readSettingsFile(secretFile), 'word');
   if (secret === '') throw configError({ en: `${secretFile} contains no secret`, zh: `${secretFile} 中没有密钥` });
-  if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(name)) {
+  if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(formatName)) {
     throw configError({
-      en: `Only the formats dingtalk, feishu and pagerduty take a secret, but this webhook has the format ${name}`,
-      zh: `只有 dingtalk、feishu 与 pagerduty 格式使用密钥，而此 webhook 的格式是 ${name}`,
+      en: `Only the formats dingtalk, feishu and pagerduty take a secret, but this webhook has the format ${formatName}`,
+      zh: `只有 dingtalk、feishu 与 pagerduty 格式使用密钥，而此 webhook 的格式是 ${formatName}`,
     });
   }
   return {
     url,
     headers,
-    format: name,
-    chat: name === 'json' || name === 'pagerduty' ? undefined : CHATS[name],
+    format: formatName,
+    chat: formatName === 'json' || formatName === 'pagerduty' ? undefined : CHATS[formatName],
     secret,
   };
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID */
 export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' | 'urlFile'>): Promise<URL> {
   return url === undefined ? parseUrlFile(await readSettingsFile(urlFile!), urlFile!) : new URL(url);
 }
@@ -241,6 +239,7 @@ function parseHeaders(text: string, path: string): [string, string][] {
     .split('\n')
     .filter((line) => line.trim() !== '');
   return lines.map((line, index): [string, string] => {
+    // Matches `Name: value`, with an HTTP token as the name and printable ASCII as the value.
     const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*(?![ \t])([\t\x20-\x7e]*)$/.exec(line);
     if (match === null) {
       throw configError({

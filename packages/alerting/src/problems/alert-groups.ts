@@ -22,14 +22,18 @@ export function groupForChat(
     all.filter(({ endedAt }) => endedAt === undefined),
     groupKey,
   );
-  const messages = Map.groupBy(unsent, (alert) => `${groupKey(alert)}/${alert.endedAt === undefined}`);
-  return [...messages.values()].filter((alerts) => {
+  // The firing and the resolved alerts of a group go into separate messages.
+  const alertsByMessage = Map.groupBy(unsent, (alert) => `${groupKey(alert)}/${alert.endedAt === undefined}`);
+  return [...alertsByMessage.values()].filter((alerts) => {
     const first = alerts[0]!;
     const intervalMs = GROUP_INTERVAL_MS[first.group?.isOneCause === true ? 'oneCause' : 'alike'];
+    // An alert is recent if it began or, when it is resolved, ended within the interval.
     const isRecent = ({ beganAt, endedAt = beganAt }: LoggedAlert): boolean => nowMs - Date.parse(endedAt) < intervalMs;
     const firingInGroup = firingByGroup.get(groupKey(first)) ?? [];
+    // Resolved alerts wait for the rest of their group, until the first of them has waited for the whole interval.
     if (first.endedAt !== undefined) return firingInGroup.length === 0 || !alerts.every(isRecent);
     const sent = firingInGroup.filter(({ sentTo }) => sentTo.includes(channel));
+    // Firing alerts wait if the channel has recently received an alert of the group, unless they are its first critical ones.
     return !sent.some(isRecent) || (alerts.some(isCritical) && !sent.some(isCritical));
   });
 }

@@ -7,10 +7,7 @@ import type { Finding, Observation } from './observation.ts';
 
 /** An alert is resolved once its problem has been absent for this long. If the problem returns sooner, the alert keeps firing. */
 const CLEAR_MS = 15_000;
-/**
- * How long a problem must stay less severe before its alert is downgraded. After the downgrade, the alert is sent again if the problem gets
- * worse again.
- */
+/** How long a problem must stay less severe before its alert is downgraded. If it gets worse after that, the alert is sent again. */
 const REDUCED_MS = 300_000;
 /**
  * The smallest jump of the wall clock (a step) that the tracker recognises. A jump is detected as a change in the difference between the
@@ -37,7 +34,7 @@ export class AlertTracker {
   #firing = new Map<string, LoggedAlert>();
   #flappingKeys = new Set<string>();
   #absentSinceMs = new Map<string, number>();
-  #observedMs = 0;
+  #observedAtMs = 0;
   /** How far the wall clock was ahead of the monotonic clock at the last observation. */
   #wallAheadMs: number | undefined;
   /** The most recent jumps of the wall clock. A timestamp below a jump's `toMs` was taken before that jump. */
@@ -51,12 +48,13 @@ export class AlertTracker {
     const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
     this.#wallAheadMs = wallAheadMs;
     if (Math.abs(stepMs) < CLOCK_STEP_MS_MIN) return;
-    this.#clockSteps = [...this.#clockSteps, { stepMs, toMs: this.#observedMs + stepMs }].slice(-CLOCK_STEPS_KEPT);
+    this.#clockSteps = [...this.#clockSteps, { stepMs, toMs: this.#observedAtMs + stepMs }].slice(-CLOCK_STEPS_KEPT);
     for (const active of this.#active.values()) {
       active.firstMs += stepMs;
       active.lastMs += stepMs;
     }
     for (const [key, sinceMs] of this.#absentSinceMs) this.#absentSinceMs.set(key, sinceMs + stepMs);
+    // The flap history has times from before the step, so it starts again.
     this.#flaps = new FlapDetector();
   }
 
@@ -65,8 +63,9 @@ export class AlertTracker {
    * could be read.
    */
   note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {
-    this.#observedMs = nowMs;
+    this.#observedAtMs = nowMs;
     const firing = new Map(open.map((alert) => [alert.key, alert]));
+    // Forget the flap history of the alerts that were resolved since the last observation.
     this.#flaps.forget(new Set([...this.#firing.keys()].filter((key) => !firing.has(key))));
     this.#firing = firing;
     const present = Map.groupBy(observation.findings, alertKey);
@@ -78,6 +77,7 @@ export class AlertTracker {
         this.#active.delete(key);
       }
     }
+    // A firing alert counts as absent only if its problem would have been seen, and has not turned into a worse one.
     const absent = open.filter(
       (alert) => !present.has(alert.key) && observation.wouldShow(alert) && !hasWorsened(alert, observation.findings),
     );
@@ -98,38 +98,42 @@ export class AlertTracker {
   #isLateByStep(problem: HealthProblem): boolean {
     if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
     const storedMs = Date.parse(problem.since ?? '');
-    const movedMs = this.#clockSteps.reduce(
+    // Shift the time of the last upload by each step that came after it, and check whether the backups are then still late.
+    const correctedMs = this.#clockSteps.reduce(
       (ms, { stepMs, toMs }) => (ms < toMs ? Math.min(ms + stepMs, toMs) : ms),
       storedMs,
     );
-    return movedMs > storedMs && this.#observedMs - movedMs <= UNSTORED_MS;
+    return correctedMs > storedMs && this.#observedAtMs - correctedMs <= UNSTORED_MS;
   }
 
   #notePresent(key: string, findings: readonly Finding[]): void {
-    const nowMs = this.#observedMs;
+    const nowMs = this.#observedAtMs;
     const worst = findings
       .map((finding) => ({ ...finding, scope: problemScope(finding.problem) }))
       .reduce((left, right) => (right.scope.impact > left.scope.impact ? right : left));
     const { problem, scope } = worst;
-    const [before, alert] = [this.#active.get(key), this.#firing.get(key)];
+    const [previous, firingAlert] = [this.#active.get(key), this.#firing.get(key)];
     // An alert fires only after its problem has lasted for some time. Restart that wait if the problem has become more or less severe than
     // its alert reported.
-    const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
-    // Also restart the wait before firing if different members are affected, because a rolling restart takes down one member after the
-    // other.
-    const isUnchanged = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
+    const impactTrend = ({ impact }: Scope): number =>
+      firingAlert ? Math.sign(impact - alertScope(firingAlert).impact) : 0;
+    // Also restart the wait if different members are affected, because a rolling restart takes down one member after the other.
+    const isUnchanged =
+      previous?.scope.extent.join() === scope.extent.join() && impactTrend(previous.scope) === impactTrend(scope);
     // Measure an outage from the start time that the watcher reports, because a large fleet is observed only at long intervals.
+    // A missing `since` parses as NaN, and so falls back to the current time.
     const sinceMs = (OUTAGE_IDS.includes(problem.id) && Date.parse(problem.since ?? '')) || nowMs;
     this.#active.set(key, {
       ...worst,
       key,
-      firstMs: isUnchanged ? before.firstMs : Math.min(sinceMs, nowMs),
+      firstMs: isUnchanged ? previous.firstMs : Math.min(sinceMs, nowMs),
       lastMs: nowMs,
     });
   }
 
+  /** Marks the alerts that fire because they flap, and records which firing alerts must not be resolved yet. */
   #noteFlapping(alerts: readonly ActiveAlert[]): void {
-    this.#flaps.note(alerts, this.#observedMs);
+    this.#flaps.note(alerts, this.#observedAtMs);
     const firing = new Set(this.#firing.keys());
     for (const active of alerts) {
       if (!isDueToFire(active)) active.flappingSinceMs = this.#flaps.flappingSinceMs(active, firing);
@@ -139,7 +143,7 @@ export class AlertTracker {
 
   /** Returns the alerts whose problems were present in the last observation, each with its worst problem. */
   present(): ActiveAlert[] {
-    return [...this.#active.values()].filter(({ lastMs }) => lastMs === this.#observedMs);
+    return [...this.#active.values()].filter(({ lastMs }) => lastMs === this.#observedAtMs);
   }
 
   has(key: string): boolean {
@@ -149,7 +153,7 @@ export class AlertTracker {
   /** Returns when a problem disappeared, once it has stayed absent long enough. */
   endedMs(key: string): number | undefined {
     const sinceMs = this.#flappingKeys.has(key) ? undefined : this.#absentSinceMs.get(key);
-    return sinceMs !== undefined && this.#observedMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
+    return sinceMs !== undefined && this.#observedAtMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
   }
 
   /** Returns the lower severity or smaller extent of a firing alert's problem, once the improvement has lasted long enough. */

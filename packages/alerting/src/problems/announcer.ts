@@ -60,21 +60,20 @@ export class Announcer {
    * records that delivery.
    */
   readonly #reported = new Map<string, { channels: readonly string[]; scope: Scope; untilMs: number }>();
+  /** The term in which the log was last read, and the monotonic time of that read. */
   readonly #lastRead: { term: unknown; atMs: number } = { term: undefined, atMs: -Infinity };
   /** The delivery that each channel has queued or in progress. */
   readonly #deliveries = new Map<string, Promise<void>>();
-  #logTail: Promise<unknown> = Promise.resolve();
+  #lastLogChange: Promise<unknown> = Promise.resolve();
   #kinds: ChannelKinds = {};
-  /**
-   * Set when the process is exiting. Alerts are then sent without the usual delay for grouping, because there is no later chance to send
-   * them.
-   */
+  /** Set when the process is exiting. Alerts are then not delayed for grouping, because there is no later chance to send them. */
   #isExiting = false;
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
   }
 
+  /** Passes an observation to the tracker, and forgets the one-time notifications that have expired. */
   note(observation: Observation): void {
     const { notificationLog, clock } = this.#options;
     const firing = [...notificationLog.alerts.values()].filter(isFiring);
@@ -83,10 +82,7 @@ export class Announcer {
     for (const [key, { untilMs }] of this.#reported) if (monotonicMs(clock) > untilMs) this.#reported.delete(key);
   }
 
-  /**
-   * Records that a one-time notification has already reported this problem to these channels, so that the problem's alert is not sent there
-   * too.
-   */
+  /** Records that a one-time notification has reported this problem to these channels, so that its alert is not sent there too. */
   noteEvent(finding: Finding, channels: readonly string[]): void {
     const untilMs =
       monotonicMs(this.#options.clock) + EVENT_MEMORY_MS['failure' in finding.problem.facts ? 'task' : 'repository'];
@@ -121,14 +117,18 @@ export class Announcer {
       monotonicMs(clock) - this.#lastRead.atMs >= RELOAD_MS[notificationLog.isShared ? 'shared' : 'unshared'];
     const decide = (alerts: ReadonlyMap<string, LoggedAlert>): Changes =>
       term === undefined ? new Map() : this.#decide(alerts, isLast);
+    // A process that does not send reads the log only to share its own changes. A sender also reads it when its term begins.
     const mustRead =
       term === undefined ? isStale && !notificationLog.isShared : isStale || term !== this.#lastRead.term;
     this.#lastRead.term = term;
+    // `decide` is first tried on the cached alerts, so that the shared log is not read when nothing would change.
     if (mustRead || decide(notificationLog.alerts).size > 0) {
+      // `change` returns false if another process wrote first. The next step then decides again.
       if (!(await this.#serialize(() => notificationLog.change(decide)))) return;
       this.#lastRead.atMs = monotonicMs(clock);
     }
     if (term === undefined) return;
+    // Forget a one-time notification once the log records its delivery.
     for (const [key, { scope, channels }] of this.#reported) {
       const alert = notificationLog.alerts.get(key);
       const isRecorded = !isNewOrWorse(scope, alert) && channels.every((channel) => alert!.sentTo.includes(channel));
@@ -151,8 +151,8 @@ export class Announcer {
 
   /** Runs changes of the notification log one at a time, because each change reads the log and then writes it. */
   #serialize<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#logTail.then(work);
-    this.#logTail = turn.catch(() => undefined);
+    const turn = this.#lastLogChange.then(work);
+    this.#lastLogChange = turn.catch(() => undefined);
     return turn;
   }
 
@@ -169,32 +169,36 @@ export class Announcer {
     return union(alert.sentTo, isFiring(alert) ? this.#reportedTo(alert.key, alertScope(alert)) : []);
   }
 
+  /** Returns the changes that the log needs: newly fired alerts, updates of logged alerts, and claims. It writes nothing. */
   #decide(alerts: ReadonlyMap<string, LoggedAlert>, isLast: boolean): Changes {
     const { clock, wording } = this.#options;
+    // 1. Fire the pending alerts that are due.
     const fired: LoggedAlert[] = [];
     const pending = this.#tracker.present().filter(({ key, scope }) => isNewOrWorse(scope, alerts.get(key)));
     const dueGroups = new Set(pending.filter(isDueToFire).flatMap(({ group }) => (group?.isOneCause ? group.key : [])));
     for (const active of pending) {
       const { key, group } = active;
-      const reported = this.#reportedTo(key, active.scope);
+      const reportedChannels = this.#reportedTo(key, active.scope);
       const causes = inhibitingKeys(active);
       // Several clusters may have a problem with the same cause. When the alert of one cluster fires, the other pending alerts fire too.
       const firesWithGroup = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
-      if (!(isLast || reported.length > 0 || firesWithGroup || isDueToFire(active))) continue;
+      if (!(isLast || reportedChannels.length > 0 || firesWithGroup || isDueToFire(active))) continue;
       // Skip an alert if the alert for its cause is already firing. Another sending process may have logged that alert just now.
-      if (reported.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
-      fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reported] });
+      if (reportedChannels.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
+      fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reportedChannels] });
     }
     const hasPager = Object.values(this.#kinds).includes('pager');
     const changes: Changes = new Map(
       (hasPager ? assignIncidents(fired, alerts) : fired).map((alert) => [alert.key, alert]),
     );
+    // 2. Update the logged alerts that have not just fired again.
     for (const [key, alert] of alerts) {
       const next = changes.has(key)
         ? alert
-        : this.#update(this.#reported.has(key) ? withIncidentOfEvent(alert) : alert);
+        : this.#updatedAlert(this.#reported.has(key) ? withIncidentOfEvent(alert) : alert);
       if (next !== alert) changes.set(key, next);
     }
+    // 3. Claim the alerts that this process is going to send.
     const all = [...new Map([...alerts, ...changes]).values()].filter((alert) => alert !== undefined);
     const isClaimed = ({ claim }: LoggedAlert): boolean => (claim?.untilMs ?? 0) > clock.now();
     const available = all.filter((alert) => !isClaimed(alert) || alert.claim?.by === this.#id);
@@ -208,20 +212,18 @@ export class Announcer {
   }
 
   /** Updates a logged alert. Returns the same object if nothing has changed, and undefined if the alert is dropped. */
-  #update(alert: LoggedAlert): LoggedAlert | undefined {
+  #updatedAlert(alert: LoggedAlert): LoggedAlert | undefined {
     if (alert.endedAt !== undefined) {
       return this.#options.clock.now() - Date.parse(alert.endedAt) > RESOLVED_AGE_MS_MAX ? undefined : alert;
     }
     const endedMs = this.#tracker.endedMs(alert.key);
+    // `sentTo` is emptied, because every channel must now receive the resolution.
     if (endedMs !== undefined) return { ...alert, endedAt: new Date(endedMs).toISOString(), sentTo: [] };
     const [scope, sentTo] = [this.#tracker.reducedScope(alert), this.#sentTo(alert)];
     return scope === undefined && sentTo.length === alert.sentTo.length ? alert : { ...alert, ...scope, sentTo };
   }
 
-  /**
-   * Returns what to send next to each channel that is ready. The result has one list of alerts for each message, with the most urgent
-   * message first.
-   */
+  /** Returns what to send next to each channel that is ready: one list of alerts for each message, the most urgent message first. */
   #dueMessages(candidates: readonly LoggedAlert[], all: readonly LoggedAlert[]): Map<string, LoggedAlert[][]> {
     const { sender, clock } = this.#options;
     const present = new Set(this.#tracker.present().map(({ key }) => key));
@@ -242,6 +244,7 @@ export class Announcer {
     return due;
   }
 
+  /** Returns the messages that are due for the alerts that this process has claimed. */
   #claimedMessages(): Map<string, LoggedAlert[][]> {
     const { notificationLog, clock } = this.#options;
     const all = [...notificationLog.alerts.values()];
@@ -249,6 +252,7 @@ export class Announcer {
     return this.#dueMessages(claimed, all);
   }
 
+  /** Offers the claimed messages to a channel, and records the delivery. `compose` runs only when the channel's turn comes. */
   async #send(channel: string, signal: AbortSignal): Promise<void> {
     const { sender, what, wording, notificationLog } = this.#options;
     let messages: LoggedAlert[][] = [];
@@ -264,11 +268,11 @@ export class Announcer {
       });
     };
     if (await sender.offer(channel, compose, signal)) {
-      await this.#serialize(() => this.#record(channel, messages.flat()));
+      await this.#serialize(() => this.#recordDelivery(channel, messages.flat()));
     }
   }
 
-  async #record(channel: string, sent: readonly LoggedAlert[]): Promise<void> {
+  async #recordDelivery(channel: string, sent: readonly LoggedAlert[]): Promise<void> {
     const { notificationLog, sender } = this.#options;
     const changes: Changes = new Map();
     for (const { key, beganAt, endedAt } of sent) {
@@ -285,10 +289,7 @@ export class Announcer {
   }
 }
 
-/**
- * Returns whether a task failed because of the store's credentials. Backups then fail too, so the alert about failing backups also covers
- * this task.
- */
+/** Returns whether a task failed because of the store's credentials. Backups then fail too, so their alert also covers this task. */
 function affectsWholeStore(finding: Finding): boolean {
   const { problem } = finding;
   return (

@@ -4,10 +4,7 @@ import type { Finding } from './observation.ts';
 
 export { OUTAGE_IDS };
 
-/**
- * For each alert group, the groups of more severe problems that replace it. An alert that is replaced in this way is not reported as
- * resolved.
- */
+/** For each alert group, the groups of more severe problems that replace it. A replaced alert is not reported as resolved. */
 const WORSE_FORMS: Readonly<Record<string, readonly string[]>> = {
   'near-default-quota': ['almost-full', 'refuses-writes'],
   'almost-full': ['refuses-writes'],
@@ -56,6 +53,7 @@ export function causeKey(cluster: string | undefined, cause: string): string {
 export function alertKey({ cluster, problem }: Finding): string {
   const { group = problem.id, per } = ruleOf(problem);
   const facts = problem.facts as Record<string, string | undefined> & { failure?: { of?: string } };
+  // With `per: 'task'`, the subject is the kind of task that failed.
   const subject = per === 'task' ? facts.failure?.of : per && facts[per];
   return causeKey(cluster, subject === undefined ? group : `${group}/${subject}`);
 }
@@ -64,6 +62,7 @@ export function alertKey({ cluster, problem }: Finding): string {
 export function extentOf(problem: HealthProblem): string[] {
   const { extent } = ruleOf(problem);
   if (extent === undefined) return [];
+  // The rule's `extent` names a field of the problem, whose value is one item or a list.
   const facts = { ...problem.facts, since: problem.since } as Record<string, unknown>;
   return [facts[extent] ?? []].flat().map(String);
 }

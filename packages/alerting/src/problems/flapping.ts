@@ -28,25 +28,26 @@ interface Episode {
 
 /** Detects flapping: problems that keep returning, although no single occurrence lasts long enough for an alert. */
 export class FlapDetector {
-  readonly #series = new Map<string, Episode[]>();
-  #nowMs: number | undefined;
+  readonly #episodesBySeries = new Map<string, Episode[]>();
+  #lastNotedMs: number | undefined;
 
   /** @param findings The problems that one observation has found, with one entry for each cause. */
   note(findings: readonly Finding[], nowMs: number): void {
-    const previousMs = this.#nowMs ?? nowMs;
-    this.#nowMs = nowMs;
+    const previousMs = this.#lastNotedMs ?? nowMs;
+    this.#lastNotedMs = nowMs;
     for (const finding of findings) {
       const [name, key] = [seriesName(finding), alertKey(finding)];
-      const episodes = this.#series.get(name) ?? [];
+      const episodes = this.#episodesBySeries.get(name) ?? [];
       const last = episodes.at(-1);
+      // Extend the last episode if the previous observation had the same problem. Otherwise a new episode begins.
       if (last?.toMs === previousMs && last.key === key) last.toMs = nowMs;
       else episodes.push({ fromMs: Math.max(previousMs, nowMs - SAMPLE_MS_MAX), toMs: nowMs, key });
-      this.#series.set(name, episodes);
+      this.#episodesBySeries.set(name, episodes);
     }
-    for (const [name, episodes] of this.#series) {
+    for (const [name, episodes] of this.#episodesBySeries) {
       const recent = episodes.filter(({ toMs }) => nowMs - toMs < WINDOW_MS);
-      if (recent.length === 0) this.#series.delete(name);
-      else this.#series.set(name, recent);
+      if (recent.length === 0) this.#episodesBySeries.delete(name);
+      else this.#episodesBySeries.set(name, recent);
     }
   }
 
@@ -56,8 +57,9 @@ export class FlapDetector {
    * @param firing The keys of the firing alerts. One alert covers all kinds of problem that are counted together.
    */
   flappingSinceMs(finding: Finding, firing: ReadonlySet<string>): number | undefined {
-    const episodes = this.#series.get(seriesName(finding)) ?? [];
+    const episodes = this.#episodesBySeries.get(seriesName(finding)) ?? [];
     if (episodes.length < EPISODES_MIN) return undefined;
+    // Another kind of problem in this series already has a firing alert.
     if (episodes.some(({ key }) => key !== episodes.at(-1)!.key && firing.has(key))) return undefined;
     const totalMs = episodes.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
     return totalMs >= Math.max(TOTAL_MS_MIN, 2 * pendingMs(finding.problem)) ? episodes[0]!.fromMs : undefined;
@@ -65,10 +67,10 @@ export class FlapDetector {
 
   /** Returns the keys of the alerts that keep firing while their problem is absent, because it has returned often and recently. */
   flappingKeys(): Set<string> {
-    const flapping = [...this.#series.values()].filter((episodes) => {
+    const flapping = [...this.#episodesBySeries.values()].filter((episodes) => {
       // Adjacent episodes are one occurrence whose alert key has changed, so they count once.
       const separate = episodes.filter(({ fromMs }, index) => fromMs !== episodes[index - 1]?.toMs);
-      return separate.length >= EPISODES_MIN && this.#nowMs! - episodes.at(-1)!.toMs < KEEP_FIRING_MS;
+      return separate.length >= EPISODES_MIN && this.#lastNotedMs! - episodes.at(-1)!.toMs < KEEP_FIRING_MS;
     });
     return new Set(flapping.flat().map(({ key }) => key));
   }
@@ -78,15 +80,13 @@ export class FlapDetector {
    * fire a new alert.
    */
   forget(keys: ReadonlySet<string>): void {
-    for (const [name, episodes] of this.#series) {
-      if (episodes.some(({ key }) => keys.has(key))) this.#series.delete(name);
+    for (const [name, episodes] of this.#episodesBySeries) {
+      if (episodes.some(({ key }) => keys.has(key))) this.#episodesBySeries.delete(name);
     }
   }
 }
 
-/**
- * Returns the key under which flapping is counted. Each member has a separate key, so that a rolling restart is not treated as flapping.
- */
+/** Returns the key under which flapping is counted. Each member has its own key, so that a rolling restart is not flapping. */
 function seriesName(finding: Finding): string {
   const { cluster, problem } = finding;
   if (OUTAGE_IDS.includes(problem.id)) return causeKey(cluster, 'outage');

@@ -5,10 +5,7 @@ import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Incidents } from '../notify/pagerduty-events.ts';
 import { alertScope } from './impact.ts';
 
-/**
- * How many earlier PagerDuty incident keys an alert keeps. Each message resolves those incidents again, in case an earlier resolve event
- * was lost.
- */
+/** How many earlier incident keys an alert keeps. Each message resolves those incidents again, in case a resolve event was lost. */
 const KEYS_KEPT = 5;
 
 /** Assigns an incident to each alert that starts firing or has become worse. `logged` has the earlier log entries of these alerts. */
@@ -16,6 +13,7 @@ export function assignIncidents(
   fired: readonly LoggedAlert[],
   logged: ReadonlyMap<string, LoggedAlert>,
 ): LoggedAlert[] {
+  // Alerts share an incident only within a group with one cause. Each joins the incident of the group's most severe alert.
   const worstOfGroup = new Map<string | undefined, LoggedAlert>();
   const trackWorst = (alert: LoggedAlert): LoggedAlert => {
     const worst = worstOfGroup.get(alert.group?.key);
@@ -25,43 +23,43 @@ export function assignIncidents(
     return alert;
   };
   for (const alert of logged.values()) if (alert.endedAt === undefined) trackWorst(alert);
+  // The most severe alerts come first, so that the milder ones of their group can join their incidents.
   return fired
     .toSorted((left, right) => compareSeverity(right, left))
     .map((alert) => {
       const earlier = logged.get(alert.key);
-      const key = chooseKey(alert, earlier, worstOfGroup.get(alert.group?.key));
+      const key = chooseIncidentKey(alert, earlier, worstOfGroup.get(alert.group?.key));
       const earlierKeys = earlier === undefined ? [] : incidentKeys(earlier).filter((earlierKey) => earlierKey !== key);
       return trackWorst({ ...alert, incidents: [...earlierKeys, key].slice(-KEYS_KEPT) });
     });
 }
 
-function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: LoggedAlert | undefined): string {
+function chooseIncidentKey(
+  alert: LoggedAlert,
+  earlier: LoggedAlert | undefined,
+  worst: LoggedAlert | undefined,
+): string {
   const { key, group, beganAt, impact, extent, sentTo } = alert;
   // A notification about a failed task may already have opened an incident under this alert's key. If so, reuse that incident.
   if (sentTo.length > 0) return key;
+  // Join the incident of the group's most severe alert, unless this alert is worse.
   if (worst !== undefined && worst.key !== key && compareSeverity(alert, worst) <= 0) return currentIncident(worst);
+  // The alert was already firing and has become worse, so it gets a new key, which pages again.
   if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;
   // The alert's key is included, because the group's key alone would be the same in other installations that use the same store.
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
 }
 
-/**
- * Records that the notification about a failed task has opened an additional PagerDuty incident, which must be resolved together with the
- * alert.
- */
+/** Records that the notification about a failed task has opened another incident, which must be resolved together with the alert. */
 export function withIncidentOfEvent(alert: LoggedAlert): LoggedAlert {
   return incidentKeys(alert).includes(alert.key) ? alert : { ...alert, incidents: [alert.key, ...incidentKeys(alert)] };
 }
 
-/** Returns one list of alerts for each message to a pager. */
 export function groupForPager(unsent: readonly LoggedAlert[]): LoggedAlert[][] {
   return [...Map.groupBy(unsent, (alert) => `${currentIncident(alert)}/${alert.endedAt === undefined}`).values()];
 }
 
-/**
- * Returns the incidents that a message to a pager triggers and resolves. An incident is resolved when none of its alerts is firing any
- * more.
- */
+/** Returns the incidents that a message to a pager triggers and resolves. An incident is resolved when none of its alerts is firing. */
 export function incidentsOf(message: readonly LoggedAlert[], all: Iterable<LoggedAlert>): Incidents {
   const open = new Set([...all].filter(({ endedAt }) => endedAt === undefined).map(currentIncident));
   return {
@@ -70,6 +68,7 @@ export function incidentsOf(message: readonly LoggedAlert[], all: Iterable<Logge
   };
 }
 
+/** Returns the incident keys of an alert, oldest first. Without recorded keys, the alert's own key is its incident. */
 function incidentKeys({ key, incidents = [key] }: LoggedAlert): string[] {
   return incidents;
 }

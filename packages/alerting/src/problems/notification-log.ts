@@ -3,9 +3,7 @@ import { DISK_PROBLEMS } from '@etcd-ops/health';
 import { noticeSchema, type LoggedAlert } from '@etcd-ops/bus';
 import { z } from 'zod';
 
-/**
- * Stores the log of sent alerts, which all sending processes of an installation share. Both methods throw if the storage is unreachable.
- */
+/** Stores the log of sent alerts, which all senders of an installation share. Both methods throw if the storage is unreachable. */
 export interface SharedLog {
   /** Returns undefined if there is no readable record, as after the loss of a disk. */
   read(): Promise<LoggedAlert[] | undefined>;
@@ -39,6 +37,7 @@ export class NotificationLog {
     return this.#alerts;
   }
 
+  /** Whether all local changes have been written to the shared storage. */
   get isShared(): boolean {
     return this.#unshared.size === 0;
   }
@@ -58,13 +57,12 @@ export class NotificationLog {
     }
   }
 
-  /**
-   * Records completed deliveries. Unlike the method `change`, this takes effect even if another process has written to the log meanwhile.
-   */
+  /** Records completed deliveries. Unlike `change`, this takes effect even if another process has written to the log meanwhile. */
   async record(changes: Changes): Promise<void> {
     this.#alerts = withChanges(this.#alerts, changes);
     for (const key of changes.keys()) this.#unshared.add(key);
     await this.#save();
+    // An empty change writes the unshared alerts to the shared storage.
     await this.change(() => new Map());
   }
 
@@ -73,13 +71,14 @@ export class NotificationLog {
    * has written in the meantime.
    */
   async change(decide: (alerts: ReadonlyMap<string, LoggedAlert>) => Changes): Promise<boolean> {
-    const before = this.#toJson();
+    const jsonBefore = this.#toJson();
     let isReachable = await this.#mergeShared();
     const changes = decide(this.#alerts);
     const next = withChanges(this.#alerts, changes);
     if (isReachable && changes.size + this.#unshared.size > 0) {
       try {
         const isWritten = await this.#shared?.write([...next.values()].filter((alert) => !isHostAlert(alert)));
+        // `isWritten` is undefined if there is no shared storage, which counts as success.
         if (isWritten === false) return false;
       } catch {
         isReachable = false;
@@ -87,7 +86,7 @@ export class NotificationLog {
     }
     this.#alerts = next;
     this.#unshared = new Set(isReachable ? [] : [...this.#unshared, ...changes.keys()]);
-    if (this.#toJson() !== before) await this.#save();
+    if (this.#toJson() !== jsonBefore) await this.#save();
     return true;
   }
 
@@ -96,6 +95,7 @@ export class NotificationLog {
     try {
       const sharedAlerts = await this.#shared?.read();
       const localChanges: Changes = new Map([...this.#unshared].map((key) => [key, this.#alerts.get(key)]));
+      // If the shared record is missing, all local alerts must be written to it again.
       if (sharedAlerts === undefined) for (const key of this.#alerts.keys()) this.#unshared.add(key);
       else {
         const hostAlerts = [...this.#alerts.values()].filter(isHostAlert);

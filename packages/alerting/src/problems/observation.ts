@@ -36,10 +36,7 @@ import { HEARTBEAT_CHANNEL } from '../notify/heartbeat.ts';
 export interface Finding {
   cluster?: string | undefined;
   problem: HealthProblem;
-  /**
-   * The group in which notifications combine this problem with the same problem of other clusters. It is absent if there is only one
-   * cluster.
-   */
+  /** The group in which notifications combine this problem with the same problem of other clusters. A single cluster has none. */
   group?: ProblemGroup | undefined;
   /** True if the services cannot decrypt the backups. The advice then asks the user to supply the private key. */
   lacksKey?: boolean | undefined;
@@ -60,7 +57,6 @@ export interface Observation {
   lastStored?: ReadonlyMap<string, LastStored>;
   /** True if the backups of every cluster are current, so that the heartbeat may be called. */
   isCurrent: boolean;
-  /** The number of clusters that were evaluated. */
   clusters: number;
   /** Returns whether other clusters have a problem with the same cause, such as a shared store. */
   isShared?: (finding: Finding) => boolean;
@@ -72,10 +68,7 @@ export interface ObserveOptions {
   nowMs: number;
   /** All services run in this process, so none can be missing. */
   isAlone?: boolean;
-  /**
-   * If set, the cached state of each repository is first checked against its store. If a store does not answer in time, `isCurrent` is
-   * false.
-   */
+  /** If set, each repository's cached state is first checked against its store. If a store times out, `isCurrent` is false. */
   confirm?: true | undefined;
   /** Returns the details about a cluster that only this process knows. */
   factsOf?: (report: ClusterReport) => Promise<ClusterFacts>;
@@ -104,10 +97,12 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
     }
   } catch (error) {
     if (isNotPermitted(error)) throw error;
+    // The restorer service has not answered. Find the most specific cause: NATS has lost its streams, or services are not running.
     if (!isAlone && bus.connected && (await fleetId(bus).then(() => false, isStreamMissing))) {
       return partialObservation([{ problem: { id: 'nats-empty', facts: { storeFlags: [] } } }]);
     }
     const running = isAlone || !isNotServed(error) ? undefined : await runningServices(bus).catch(() => undefined);
+    // `running` is undefined if the services were not checked, or could not be checked.
     if (running?.['restorer'] !== false) return noDaemonObservation(error);
     return partialObservation(judgeServices(running).map((problem) => ({ problem })));
   }
@@ -142,6 +137,7 @@ export function withNodes(observation: Observation, nodes: FleetAnswer['degraded
   return {
     ...observation,
     findings: [...observation.findings, ...problems.map((problem) => ({ problem }))],
+    // A node that is listed without a problem has been degraded only briefly, perhaps since that restart, so its state is unknown.
     wouldShow: (alert) =>
       alert.id === 'nats-degraded' ? problems.length === nodes?.length : observation.wouldShow(alert),
   };
@@ -164,7 +160,7 @@ export function judgeClusters(
 ): Observation {
   const findings: Finding[] = services === undefined ? [] : judgeServices(services).map((problem) => ({ problem }));
   const areServicesKnown = !findings.some(({ problem }) => problem.id === 'services-unknown');
-  const known = new Map<string, KnownSources>();
+  const sourcesByCluster = new Map<string, KnownSources>();
   const invariants = new Map<string, Invariants>();
   const lastStored = new Map<string, LastStored>();
   for (const facts of clusters) {
@@ -181,22 +177,22 @@ export function judgeClusters(
       const group = clusters.length > 1 ? groupOf(problem, facts.report) : undefined;
       findings.push({ cluster, problem, group, lacksKey: repository?.lacksKey });
     }
-    known.set(cluster, knownSources(facts, problems, nowMs));
+    sourcesByCluster.set(cluster, knownSources(facts, problems, nowMs));
   }
   // Keep sending heartbeats if the heartbeat is the only failing notification channel. Otherwise etcd-ops could never notice that the
   // heartbeat works again.
-  const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
+  const onlyHeartbeatFails = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
   const allowsHeartbeat = (clusterInvariants: Invariants): boolean =>
-    isProtected(areOthersDelivered === true ? { ...clusterInvariants, alerts: 'yes' } : clusterInvariants);
+    isProtected(onlyHeartbeatFails === true ? { ...clusterInvariants, alerts: 'yes' } : clusterInvariants);
   const isCurrent =
-    known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(allowsHeartbeat);
+    sourcesByCluster.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(allowsHeartbeat);
   return {
     findings,
-    wouldShow: visibilityCheck(known, areServicesKnown),
+    wouldShow: wouldShowCheck(sourcesByCluster, areServicesKnown),
     invariants,
     lastStored,
     isCurrent,
-    clusters: known.size,
+    clusters: sourcesByCluster.size,
     isShared: sharedCauseCheck(clusters),
   };
 }
@@ -220,23 +216,22 @@ function knownSources(
   nowMs: number,
 ): KnownSources {
   const has = (...ids: HealthProblem['id'][]): boolean => problems.some(({ id }) => ids.includes(id));
-  const isCaptured = report.schedules.deltaPeriodMs > 0;
+  const capturesChanges = report.schedules.deltaPeriodMs > 0;
   const etcd = members === undefined ? currentEtcd(report.capture, nowMs) : describeEtcd(members);
   // An outage of etcd hides other problems of the members, and also causes task failures. The state of both members and tasks is then
   // treated as unknown.
   const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split', 'majority-elsewhere');
   return {
-    members: !hasOutage && (etcd !== undefined || !isCaptured),
-    tasks: !hasOutage && !has('first-backup') && (!isCaptured || report.capture?.watching === true),
+    members: !hasOutage && (etcd !== undefined || !capturesChanges),
+    tasks: !hasOutage && !has('first-backup') && (!capturesChanges || report.capture?.watching === true),
     repository: report.repository !== undefined && !has('store-unreadable', 'repository-gone'),
   };
 }
 
-function visibilityCheck(
-  known: ReadonlyMap<string, KnownSources>,
-  areServicesKnown: boolean,
-): Observation['wouldShow'] {
+/** Returns the function that decides whether the source of an alert's problem was read, so that its absence means something. */
+function wouldShowCheck(known: ReadonlyMap<string, KnownSources>, areServicesKnown: boolean): Observation['wouldShow'] {
   return ({ cluster, id }) => {
+    // An alert without a cluster is about the services. Any complete observation disproves `no-daemon`.
     if (cluster === undefined) return id === 'no-daemon' || areServicesKnown;
     const sources = known.get(cluster);
     // Resolve the alerts of a cluster that was removed. If NATS lists no cluster at all, keep the alerts. It is more likely that NATS has

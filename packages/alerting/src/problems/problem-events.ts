@@ -5,7 +5,7 @@ import { TEXT_LENGTH_MAX, renderProblem, type Wording } from '../notify/wording.
 import { OUTAGE_IDS } from './causes.ts';
 import type { ActiveAlert } from './alert-tracker.ts';
 
-type Kind = NotifiedEvent['what'];
+type EventType = NotifiedEvent['what'];
 
 const MESSAGE_LENGTH_MAX = 1_000;
 /** Maximum length of the list of cluster names. It leaves enough of WeCom's limit of 2,048 bytes for the advice. */
@@ -41,24 +41,25 @@ export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAler
 export function firingEvent(
   alerts: readonly LoggedAlert[],
   active: ActiveAlert,
-  what: Kind,
+  what: EventType,
   wording: Wording,
 ): NotifiedEvent {
   const { problem, lacksKey = wording.lacksKey } = active;
   const { language } = wording;
   const { cluster, severity } = alerts[0]!;
-  const { name, example, beganAt } = summarize(alerts, language);
+  const { name, example, beganAt } = describeGroup(alerts, language);
   const since = formatTime(beganAt);
   const { en, zh } = SEVERITIES[severity];
   const head = { en: `${en} ${name}, since ${since}: `, zh: `【${zh}】${name}，始于 ${since}：` }[language];
   const flapping = active.flappingSinceMs === undefined ? '' : FLAPPING[language];
   const text = head + flapping + example + renderProblem(problem, cluster, { ...wording, lacksKey });
-  return eventOf(alerts[0]!, { what, at: beganAt, text }, 'open');
+  return buildEvent(alerts[0]!, { what, at: beganAt, text }, 'open');
 }
 
-export function resolvedEvent(alerts: readonly LoggedAlert[], what: Kind, { language }: Wording): NotifiedEvent {
+export function resolvedEvent(alerts: readonly LoggedAlert[], what: EventType, { language }: Wording): NotifiedEvent {
   const alert = alerts[0]!;
-  const { name, beganAt } = summarize(alerts, language);
+  const { name, beganAt } = describeGroup(alerts, language);
+  // The group has ended when its last alert ended. ISO timestamps sort by time.
   const at = alerts
     .map(({ endedAt = beganAt }) => endedAt)
     .toSorted()
@@ -70,10 +71,11 @@ export function resolvedEvent(alerts: readonly LoggedAlert[], what: Kind, { lang
     en: `ENDED ${name}, ${to}: The problem that began at ${from} has ended. It was: ${message}`,
     zh: `【已结束】${name}，${to}：始于 ${from} 的问题已不存在。该问题是：${message}`,
   }[language];
-  return eventOf({ ...alert, message }, { what, at, text }, 'ended');
+  return buildEvent({ ...alert, message }, { what, at, text }, 'ended');
 }
 
-function summarize(
+/** Returns the name and the earliest start of a group of alerts. For several clusters, `example` introduces the first one's text. */
+function describeGroup(
   alerts: readonly LoggedAlert[],
   language: Language,
 ): { name: string; example: string; beganAt: string } {
@@ -85,7 +87,7 @@ function summarize(
   return { name, example: { en: `For example, in ${cluster}: `, zh: `以 ${cluster} 为例：` }[language], beganAt };
 }
 
-function eventOf(
+function buildEvent(
   { key, cluster, group, id, severity, message, command, manual, beganAt }: LoggedAlert,
   { what, at, text }: Pick<NotifiedEvent, 'what' | 'at' | 'text'>,
   state: 'open' | 'ended',

@@ -57,10 +57,7 @@ export interface MonitorOptions {
   settings: Notifications | undefined;
   /** Observes the health of all clusters. With `confirm`, the stores are listed first. */
   observe: (confirm?: true) => Promise<Observation>;
-  /**
-   * Returns a value that changes each time this process becomes the one that sends notifications. Returns undefined while another process
-   * sends them.
-   */
+  /** Returns a value that changes each time this process becomes the active sender, or undefined while another process is the sender. */
   term: () => unknown;
   notificationLog: NotificationLog;
   /** Supplies the connection flags for the commands that notifications suggest. */
@@ -80,12 +77,12 @@ export class ProblemMonitor {
   readonly #announcer: Announcer | undefined;
   readonly #started: { wallMs: number; monotonicMs: number };
   #latest = partialObservation([]);
-  #observedMs = -Infinity;
+  #observedAtMs = -Infinity;
   #observing: Promise<void> | undefined;
   #cannotObserve = false;
   #heartbeat: Heartbeat | undefined;
   /** When a health check last found that the heartbeat may be sent. */
-  #confirmedMs = -Infinity;
+  #confirmedAtMs = -Infinity;
 
   constructor(options: MonitorOptions) {
     const { settings, reach, notificationLog, clock, logger } = options;
@@ -94,6 +91,7 @@ export class ProblemMonitor {
     this.wording = { ...reach, language: settings?.language ?? 'en' };
     if (settings === undefined || !hasReceiver(settings)) return;
     this.sender = new Sender({ settings, clock, logger });
+    // Without a subscription to problems or failures, no alert is ever sent, so no announcer is needed.
     if (!this.sendsProblems && !eventsWanted(settings).includes('failure')) return;
     // Send alerts with the event type `failure`, unless the setting `on` lists `problem`. An older receiver may reject an event type that
     // its schema does not have.
@@ -143,8 +141,7 @@ export class ProblemMonitor {
       if (readAsStandby !== undefined) forgetLastStored(historyGauges);
       for (const [cluster, last] of lastStored ?? []) noteLastStored(historyGauges, cluster, last);
       invariantGauge.reset();
-      // A standby daemon may have read the repository minutes ago. If a problem was observed since then, trust the problem over that old
-      // data.
+      // A standby may have read the repository minutes ago. If a problem was observed since then, trust the problem over that old data.
       const trustsStandbyReading = findings.every(({ problem }) =>
         ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
       );
@@ -158,6 +155,7 @@ export class ProblemMonitor {
       for (const { cluster = '', problem } of findings) {
         problemGauge.set({ cluster, id: problem.id, severity: kindOf(problem.id).severity }, 1);
         const { breaks } = ruleOf(problem);
+        // `breaks` is the invariant that this kind of problem violates.
         if (breaks !== undefined && cluster !== '') invariantGauge.set({ cluster, id: breaks }, 0);
       }
     });
@@ -196,7 +194,8 @@ export class ProblemMonitor {
     // because NATS may hang.
     await Promise.all([
       repeat(async () => {
-        if (monotonicMs(clock) - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
+        // The heartbeat is called only shortly after an observation has confirmed that the backups are current.
+        if (monotonicMs(clock) - this.#confirmedAtMs < PAUSE_MS.min) await heartbeat?.beat(signal);
         if (monotonicMs(clock) >= this.#nextObservationMs || this.#awaitsConfirmation) void this.#observe();
       }),
       announcer && repeat(() => announcer.step(term(), signal)),
@@ -208,6 +207,7 @@ export class ProblemMonitor {
   async sendLast(observation: Observation, signal: AbortSignal): Promise<void> {
     await this.#observing;
     this.#announce(observation);
+    // Any term allows sending, and `true` fires the pending alerts at once.
     await this.#announcer?.step('last', signal, true);
     await this.#announcer?.flush();
   }
@@ -224,9 +224,12 @@ export class ProblemMonitor {
     const isUrgent =
       this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isActiveSender);
     const { min, each, max } = isUrgent ? PAUSE_MS : RELAXED_PAUSE_MS;
-    return this.#observedMs + (this.#cannotObserve ? max : Math.min(Math.max(min, this.#latest.clusters * each), max));
+    return (
+      this.#observedAtMs + (this.#cannotObserve ? max : Math.min(Math.max(min, this.#latest.clusters * each), max))
+    );
   }
 
+  /** Starts an observation, or joins the one that is in progress. */
   #observe(): Promise<void> {
     return (this.#observing ??= this.#observeNow().finally(() => (this.#observing = undefined)));
   }
@@ -236,14 +239,14 @@ export class ProblemMonitor {
     const confirm = this.#awaitsConfirmation || undefined;
     try {
       this.#latest = await observe(confirm);
-      if (confirm && this.#latest.isCurrent) this.#confirmedMs = monotonicMs(clock);
+      if (confirm && this.#latest.isCurrent) this.#confirmedAtMs = monotonicMs(clock);
       this.#cannotObserve = false;
     } catch (error) {
       this.#latest = partialObservation([]);
       this.#noteFailure(error);
     }
     this.#announce(this.#latest);
-    this.#observedMs = monotonicMs(clock);
+    this.#observedAtMs = monotonicMs(clock);
   }
 
   /**
@@ -261,6 +264,7 @@ export class ProblemMonitor {
     this.#announcer?.note({ ...observation, findings: marked });
   }
 
+  /** Returns whether a task failed before this process started, and still has time for another attempt. */
   #awaitsRetry({ problem }: Finding): boolean {
     return (
       problem.id === 'task-fails' &&

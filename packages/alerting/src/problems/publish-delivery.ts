@@ -33,13 +33,13 @@ export async function publishDelivery(
   // alerts enabled, the alert about the failing channel is such a delivery. Without alerts, the failure would stay recorded until the next
   // event happens to be sent.
   const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
-  let published: string | undefined;
-  let unusable: ProblemMonitor['heartbeatRefusals'] = [];
+  let publishedState: string | undefined;
+  let misconfigured: ProblemMonitor['heartbeatRefusals'] = [];
   let step = 0;
   const publish = async (): Promise<void> => {
     if (settings !== undefined && step++ % CHECK_STEPS === 0) {
-      const failingSince = new Map(unusable.map(({ channel, since }) => [channel, since]));
-      unusable = (await checkReceivers(settings)).map(({ channel, reason }) => ({
+      const failingSince = new Map(misconfigured.map(({ channel, since }) => [channel, since]));
+      misconfigured = (await checkReceivers(settings)).map(({ channel, reason }) => ({
         channel,
         since: failingSince.get(channel) ?? new Date(clock.now()).toISOString(),
         reason: reason.slice(0, MESSAGE_LENGTH_MAX),
@@ -48,21 +48,25 @@ export async function publishDelivery(
     const failures = (monitor.sender?.deliveryFailures ?? [])
       .filter(({ since, isPermanent }) => isPermanent || clock.now() - Date.parse(since) >= transientMs)
       .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }))
-      .concat(monitor.heartbeatRefusals, unusable)
+      .concat(monitor.heartbeatRefusals, misconfigured)
+      // Keep only the first failure of each channel.
       .filter((failure, index, all) => all.findIndex(({ channel }) => channel === failure.channel) === index)
       .map((failure) => {
-        const isLocalFault = machine !== undefined && unusable.some(({ channel }) => channel === failure.channel);
+        // The settings files are on this machine, so a mistake in them is reported with the machine's name.
+        const isLocalFault = machine !== undefined && misconfigured.some(({ channel }) => channel === failure.channel);
         return isLocalFault
           ? { ...failure, reason: `On ${machine}: ${failure.reason}`.slice(0, MESSAGE_LENGTH_MAX) }
           : failure;
       });
+    // The count of disconnects is part of the state, so that a reconnect causes a new write.
     const state = JSON.stringify([bus.disconnects, failures]);
-    if (monitor.sender !== undefined && !monitor.isActiveSender) published = undefined;
-    else if (state !== published && bus.connected) {
+    // A scheduler that is not the active sender writes nothing, and writes again as soon as it becomes active.
+    if (monitor.sender !== undefined && !monitor.isActiveSender) publishedState = undefined;
+    else if (state !== publishedState && bus.connected) {
       const delivery = { failures, ...(monitor.sender === undefined && { hasNoReceiver: true as const }) };
       // A write for which this NATS user has no permission is not retried.
       const isSettled = await recordDelivery(bus, delivery).then(() => true, isNotPermitted);
-      if (isSettled) published = state;
+      if (isSettled) publishedState = state;
     }
   };
   await repeatEvery(publish, { everyMs: STEP_MS, atOnce: true, signal, clock });

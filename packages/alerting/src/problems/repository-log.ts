@@ -23,15 +23,16 @@ const VERSIONS_KEPT = 4;
  * the next numbered object with a conditional put, so only one of two concurrent writes succeeds.
  */
 export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<ObjectStore>): SharedLog {
-  let keys: string[] = [];
+  // The versions that the last `read` has listed, oldest first. `write` creates the one after them.
+  let versions: string[] = [];
   return {
     async read() {
       const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
       const listed: string[] = [];
       for await (const { key } of store.list(noticesPrefix(spec.name), { signal })) listed.push(key);
-      keys = listed.filter((key) => noticesNumber(key) !== undefined);
-      if (keys.length === 0) return undefined;
-      const bytes = await store.get(keys.at(-1)!, { signal, bytesMax: BYTES_MAX });
+      versions = listed.filter((key) => noticesNumber(key) !== undefined);
+      if (versions.length === 0) return undefined;
+      const bytes = await store.get(versions.at(-1)!, { signal, bytesMax: BYTES_MAX });
       return noticesSchema.safeParse(tryParseJson(bytes.toString())).data?.notices;
     },
     async write(alerts) {
@@ -41,13 +42,13 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
         );
       }
       const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
-      const key = noticesKey(spec.name, (noticesNumber(keys.at(-1) ?? '') ?? 0) + 1);
+      const key = noticesKey(spec.name, (noticesNumber(versions.at(-1) ?? '') ?? 0) + 1);
       const record = { version: 1, notices: spec.encryption === undefined ? alerts : alerts.map(withoutKeyNames) };
       if ((await store.put(key, Buffer.from(JSON.stringify(record)), { ifAbsent: true, signal })) === 'exists') {
         return false;
       }
       // A store with Object Lock rejects the deletion, and a later write tries again.
-      if (keys.length > VERSIONS_KEPT) void store.delete(keys.slice(0, -VERSIONS_KEPT)).catch(() => undefined);
+      if (versions.length > VERSIONS_KEPT) void store.delete(versions.slice(0, -VERSIONS_KEPT)).catch(() => undefined);
       return true;
     },
   };

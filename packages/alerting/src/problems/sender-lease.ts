@@ -4,10 +4,7 @@ import { repeatEvery } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
 const RENEW_MS = 3_000;
-/**
- * The lease expires after this many reads that show no renewal. No clock is used, so neither clock skew nor a NATS outage makes the lease
- * expire.
- */
+/** The lease expires after this many reads without a renewal. No clock is used, so neither clock skew nor a NATS outage expires it. */
 const MISSED_RENEWALS_MAX = 4;
 
 /**
@@ -18,9 +15,10 @@ export class SenderLease {
   readonly #bus: Bus;
   readonly #standsBack: () => boolean;
   readonly #id = randomUUID();
-  #revision: number | undefined;
+  /** The revision of the lease entry when it was last read or written. It is undefined until this scheduler has seen an entry. */
+  #seenRevision: number | undefined;
   #missedRenewals = 0;
-  #terms = 0;
+  #termCount = 0;
   #isHeld = false;
 
   /**
@@ -34,13 +32,15 @@ export class SenderLease {
 
   /** Returns a number that changes each time this scheduler takes the lease, or undefined while this scheduler does not hold the lease. */
   get term(): number | undefined {
-    return this.#isHeld ? this.#terms : undefined;
+    return this.#isHeld ? this.#termCount : undefined;
   }
 
+  /** Takes or renews the lease regularly, until the signal is aborted. */
   async keep(clock: Clock, signal: AbortSignal): Promise<void> {
     await repeatEvery(() => this.contend(), { everyMs: RENEW_MS, atOnce: true, signal, clock });
   }
 
+  /** Makes one attempt to take or renew the lease. */
   async contend(): Promise<void> {
     if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
@@ -48,18 +48,19 @@ export class SenderLease {
       // Decide whether to send notifications although the lease could not be read or written. The holder of the lease keeps sending. A
       // scheduler that has never been able to read the lease also sends. With the NATS permissions of version 0.4, no scheduler may use the
       // lease. All schedulers then send, but their shared JetStream consumer delivers each event to only one of them.
-      return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
+      return this.#isHeld || isNotPermitted(error) || this.#seenRevision === undefined;
     });
-    if (isHeld && !this.#isHeld) this.#terms++;
+    if (isHeld && !this.#isHeld) this.#termCount++;
     this.#isHeld = isHeld;
   }
 
   /** Releases the lease, so that another scheduler can take over at once. */
   async release(): Promise<void> {
-    if (!this.#isHeld || this.#revision === undefined || !this.#bus.connected) return;
+    if (!this.#isHeld || this.#seenRevision === undefined || !this.#bus.connected) return;
     this.#isHeld = false;
+    // An entry without a `holder` is a free lease.
     await senderLeases(this.#bus)
-      .update(SENDER_KEY, { version: 1 }, this.#revision)
+      .update(SENDER_KEY, { version: 1 }, this.#seenRevision)
       .catch(() => undefined);
   }
 
@@ -67,20 +68,21 @@ export class SenderLease {
     if (!this.#bus.connected) throw new Error('NATS is unreachable');
     const leases = senderLeases(this.#bus);
     const entry = await leases.get(SENDER_KEY);
-    // After NATS has lost its data, the previous holder gets the lease first, because only that scheduler still has the record of what was
-    // sent.
+    // After NATS has lost its data, the previous holder gets the lease first, because only it still has the record of what was sent.
     const isFree =
       entry === undefined
-        ? this.#isHeld || this.#revision === undefined
+        ? this.#isHeld || this.#seenRevision === undefined
         : (entry.value.holder ?? this.#id) === this.#id;
-    this.#missedRenewals = entry === undefined || entry.revision === this.#revision ? this.#missedRenewals + 1 : 0;
-    this.#revision = entry?.revision ?? this.#revision;
+    // An entry that is missing or unchanged since the last read has not been renewed.
+    this.#missedRenewals = entry === undefined || entry.revision === this.#seenRevision ? this.#missedRenewals + 1 : 0;
+    this.#seenRevision = entry?.revision ?? this.#seenRevision;
     if (!isFree && this.#missedRenewals < MISSED_RENEWALS_MAX) return false;
     const lease = { version: 1, holder: this.#id } as const;
+    // Both writes are conditional, and return undefined if another scheduler was faster.
     const writtenRevision = await (entry === undefined
       ? leases.create(SENDER_KEY, lease)
       : leases.update(SENDER_KEY, lease, entry.revision));
-    this.#revision = writtenRevision ?? this.#revision;
+    this.#seenRevision = writtenRevision ?? this.#seenRevision;
     return writtenRevision !== undefined;
   }
 }
