@@ -21,10 +21,7 @@ export const API_ERROR = {
    * newer sends this code, for replicated streams. Source: server/jetstream_batching.go.
    */
   writeInFlight: 10164,
-  /**
-   * The message was not stored: its subject is occupied, the stream is full, or the write failed. Only the error text distinguishes these
-   * cases.
-   */
+  /** The message was not stored: its subject is occupied, the stream is full, or the write failed. Only the error text says which. */
   storeFailed: 10077,
   consumerExists: 10148,
 } as const;

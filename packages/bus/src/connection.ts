@@ -91,7 +91,7 @@ export class Bus implements AsyncDisposable {
   readonly quickJs: JetStreamClient;
   readonly requestTimeoutMs: number;
   readonly #options: BusOptions;
-  readonly #jetStream: JetStreamManagerOptions;
+  readonly #jetStreamOptions: JetStreamManagerOptions;
   readonly #listeners = new Set<(status: BusStatus) => void>();
   #connected = true;
   #disconnects = 0;
@@ -103,9 +103,9 @@ export class Bus implements AsyncDisposable {
     this.nc = nc;
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
-    this.#jetStream = { timeout: stretched(this.requestTimeoutMs), checkAPI: false };
-    this.js = nc.jetstream(this.#jetStream);
-    this.quickJs = nc.jetstream({ ...this.#jetStream, timeout: stretched(QUICK_REQUEST_TIMEOUT_MS) });
+    this.#jetStreamOptions = { timeout: stretched(this.requestTimeoutMs), checkAPI: false };
+    this.js = nc.jetstream(this.#jetStreamOptions);
+    this.quickJs = nc.jetstream({ ...this.#jetStreamOptions, timeout: stretched(QUICK_REQUEST_TIMEOUT_MS) });
     void this.#followStatus();
   }
 
@@ -113,7 +113,6 @@ export class Bus implements AsyncDisposable {
     return this.#connected && !this.nc.isClosed();
   }
 
-  /** Whether the server is a node of a NATS cluster. */
   get isClustered(): boolean {
     return this.nc.info?.cluster !== undefined;
   }
@@ -123,7 +122,7 @@ export class Bus implements AsyncDisposable {
     return [this.#options.url]
       .flat()
       .join(',')
-      .replaceAll(/(?<=^|,|\/\/)[^/,]*@/g, '');
+      .replaceAll(/(?<=^|,|\/\/)[^/,]*@/g, ''); // Removes `user:password@` from each URL.
   }
 
   /** Number of disconnects so far. Read this number before and after an operation to find out whether the connection broke in between. */
@@ -137,18 +136,21 @@ export class Bus implements AsyncDisposable {
   }
 
   jsm(): Promise<JetStreamManager> {
-    return (this.#manager ??= this.nc.jetstreamManager(this.#jetStream));
+    return (this.#manager ??= this.nc.jetstreamManager(this.#jetStreamOptions));
   }
 
   /** JetStream manager with a short timeout, for requests that are retried when they get no answer. */
   quickJsm(): Promise<JetStreamManager> {
     const timeoutMs = Math.min(QUICK_REQUEST_TIMEOUT_MS, this.requestTimeoutMs);
-    return (this.#quickManager ??= this.nc.jetstreamManager({ ...this.#jetStream, timeout: stretched(timeoutMs) }));
+    return (this.#quickManager ??= this.nc.jetstreamManager({
+      ...this.#jetStreamOptions,
+      timeout: stretched(timeoutMs),
+    }));
   }
 
   /** JetStream manager with a long timeout, for purges. */
   slowJsm(): Promise<JetStreamManager> {
-    const options: JetStreamManagerOptions = { ...this.#jetStream, timeout: stretched(SLOW_REQUEST_TIMEOUT_MS) };
+    const options: JetStreamManagerOptions = { ...this.#jetStreamOptions, timeout: stretched(SLOW_REQUEST_TIMEOUT_MS) };
     return (this.#slowManager ??= this.nc.jetstreamManager(options));
   }
 
@@ -169,12 +171,12 @@ export class Bus implements AsyncDisposable {
     if (this.nc.isClosed()) throw toBusError(new Error('the connection was closed'), 'Waiting for NATS');
     await new Promise<void>((resolve, reject) => {
       const finish = (settle: () => void) => {
-        stop();
+        unsubscribe();
         signal?.removeEventListener('abort', onAbort);
         settle();
       };
       const onAbort = () => finish(() => reject(cancelled('Waiting for NATS', signal)));
-      const stop = this.onStatus((status) => {
+      const unsubscribe = this.onStatus((status) => {
         if (status.type === 'reconnected') finish(resolve);
         if (status.type === 'closed') {
           finish(() => reject(toBusError(new Error('the connection was closed'), 'Waiting for NATS')));
@@ -205,10 +207,10 @@ export class Bus implements AsyncDisposable {
       this.#disconnects++;
       this.#emit(error instanceof Error ? { type: 'closed', message: error.message } : { type: 'closed' });
     });
-    for await (const status of this.nc.status()) this.#follow(status);
+    for await (const status of this.nc.status()) this.#onClientStatus(status);
   }
 
-  #follow(status: Status): void {
+  #onClientStatus(status: Status): void {
     const text = typeof status.data === 'string' ? status.data : JSON.stringify(status.data);
     if (status.type === Events.Disconnect) {
       this.#connected = false;
@@ -232,8 +234,7 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
   return {
     servers,
     name: options.name,
-    // Override the client's defaults. By default, it gives up reconnecting after ten attempts, and takes minutes to detect an unresponsive
-    // server.
+    // By default, the client gives up reconnecting after ten attempts, and takes minutes to detect an unresponsive server.
     reconnect: options.reconnects ?? true,
     maxReconnectAttempts: -1,
     reconnectTimeWait: 250,
@@ -270,7 +271,6 @@ function fileAuthenticator(options: BusOptions): Authenticator | undefined {
   return tokenFile === undefined ? undefined : tokenFileAuthenticator(tokenFile, onSecret);
 }
 
-/** Returns the URL of a server without the user and password in it. */
 export function withoutCredentials(url: string): string {
   return url.replace(/^([a-z]+:\/\/)?.*@/i, '$1');
 }

@@ -37,14 +37,15 @@ const CREATE_PAUSE_MS = 500;
  */
 export async function* followStream(bus: Bus, options: FollowOptions): AsyncGenerator<FollowedMessage> {
   const { stream, signal } = options;
-  let next = options.from ?? 1;
+  let nextSequence = options.from ?? 1;
+  // A lost consumer is replaced by a new one, which starts after the last yielded message.
   while (!signal.aborted) {
-    const consumer = await createConsumer(bus, options, next);
+    const consumer = await createConsumer(bus, options, nextSequence);
     if (consumer === undefined) return;
     try {
       for await (const message of consume(bus, options, consumer)) {
         yield message;
-        next = message.sequence + 1;
+        nextSequence = message.sequence + 1;
       }
     } finally {
       deleteReadingConsumer(bus, stream, consumer);
@@ -58,18 +59,19 @@ async function* consume(
   { stream, signal }: FollowOptions,
   consumer: string,
 ): AsyncGenerator<FollowedMessage> {
-  let delivered = 0;
+  let lastDelivery = 0;
   for (let isCaughtUp = false; ;) {
-    // Existing messages are pulled in batches, and new messages one at a time, because a pull for a batch would wait until the batch is
-    // full.
+    // Existing messages are pulled in batches, and new ones singly, because a pull for a batch would wait until the batch is full.
     const limits = isCaughtUp ? { batch: 1, expiresMs: PULL_MS } : { batch: BATCH_MESSAGES_MAX, expiresMs: 0 };
     const { messages, end } = await pull(bus, { stream, consumer, ...limits, signal });
     for (const message of messages) {
       const metadata = parseReplySubject(message);
-      if (metadata.delivery !== delivered + 1) return;
-      delivered = metadata.delivery;
+      // Deliveries are numbered without gaps, so a jump means that a message was lost on the way.
+      if (metadata.delivery !== lastDelivery + 1) return;
+      lastDelivery = metadata.delivery;
       yield { sequence: metadata.sequence, headers: message.headers, data: message.data, pending: metadata.pending };
     }
+    // Any other end means that the consumer or the connection is lost, or that the signal was aborted.
     if (end !== 'full' && end !== 'empty') return;
     isCaughtUp = messages.length === 0;
   }

@@ -19,7 +19,7 @@ const LOCAL_CODES: readonly ErrorCode[] = [
  */
 const DISK_CODES: readonly ErrorCode[] = ['DISK_FAILED', 'SPOOL_FULL', 'SPOOL_DAMAGED', 'REPOSITORY_GONE'];
 
-let machine: string | undefined;
+let machineName: string | undefined;
 
 /** Returns whether the files of this machine may have caused a failure, so that another machine might succeed. */
 export function isLocalFailure(error: unknown): error is EtcdOpsError {
@@ -31,15 +31,16 @@ export function isLocalFailure(error: unknown): error is EtcdOpsError {
  * on other machines.
  */
 export function nameThisMachine(name: string): Disposable {
-  machine = name;
-  return { [Symbol.dispose]: () => void (machine = undefined) };
+  machineName = name;
+  return { [Symbol.dispose]: () => void (machineName = undefined) };
 }
 
 /** Adds this machine's name to the message of a local failure. The name comes first, because reports truncate long messages. */
 export function onThisMachine<Thrown>(error: Thrown): Thrown | EtcdOpsError {
-  if (machine === undefined || !isEtcdOpsError(error) || error.facts['machine'] !== undefined) return error;
+  // An error that already names a machine was relayed from another one.
+  if (machineName === undefined || !isEtcdOpsError(error) || error.facts['machine'] !== undefined) return error;
   if (!DISK_CODES.includes(error.code) && !isLocalFailure(error)) return error;
   const { code, message, remedy, facts, cause, retriable } = error;
-  const named = { message: `On ${machine}: ${message}`, facts: { ...facts, machine } };
+  const named = { message: `On ${machineName}: ${message}`, facts: { ...facts, machine: machineName } };
   return EtcdOpsError.relayed(code, { ...named, remedy, cause, isFinal: !retriable });
 }

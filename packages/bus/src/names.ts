@@ -1,8 +1,6 @@
 import { decodeClusterName, encodeClusterName } from '@etcd-ops/core';
 
-/**
- * This file defines the names of all NATS subjects, streams, buckets and durable consumers of etcd-ops (see docs/internals/MESSAGES.md).
- */
+/** Defines the names of all NATS subjects, streams, buckets and durable consumers of etcd-ops (see docs/internals/MESSAGES.md). */
 
 export const TASK_KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
@@ -11,9 +9,7 @@ export type TaskKind = (typeof TASK_KINDS)[number];
 export const DISPATCHED_KINDS = ['full', 'delta', 'gc', 'defrag', 'verify', 'merge', 'witness', 'copy'] as const;
 export type DispatchedKind = (typeof DISPATCHED_KINDS)[number];
 
-/**
- * The kinds of task of which one cluster can have several in the queue at a time. The NATS subjects of these tasks end with the task's ID.
- */
+/** A cluster can have several tasks of these kinds in the queue at a time. Their NATS subjects end with the task's ID. */
 const KINDS_WITH_ID: readonly TaskKind[] = ['restore', 'verify'];
 
 /** The default worker pool, for tasks that name no pool. Every other pool is a label that routes tasks to certain hosts. */
@@ -34,7 +30,6 @@ export const JOBS_BUCKET = 'etcdops_jobs';
 export const USERS_BUCKET = 'etcdops_users';
 /** The bucket of web console sessions that were revoked before they expired. */
 export const ENDED_BUCKET = 'etcdops_ended';
-/** The stream that holds the audit log of the web console. */
 export const AUDIT_STREAM = 'ETCDOPS_AUDIT';
 export const AUDIT_SUBJECTS = 'etcdops.audit.>';
 
@@ -80,6 +75,7 @@ export function taskSubject(task: TaskAddress): string {
 export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
   // The id is a placeholder. If the subject ends with it, that last token becomes a wildcard.
   const subject = taskSubject({ ...lane, id: 'id' });
+  // The pattern matches the last token of the subject.
   return KINDS_WITH_ID.includes(lane.kind) ? subject.replace(/(?<![^.])[^.]+$/, '*') : subject;
 }
 
@@ -115,9 +111,7 @@ export function deadSubject(kind: TaskKind | 'unreadable', cluster: string): str
   return `etcdops.dead.${kind}.${clusterToken(cluster)}`;
 }
 
-/**
- * Returns the subject of task results. `undelete` and `rollback` are not queued as tasks, but their results are recorded in the same way.
- */
+/** Returns the subject of task results. `undelete` and `rollback` are not tasks, but their results are recorded in the same way. */
 export function doneSubject(kind: TaskKind | 'undelete' | 'rollback', cluster: string): string {
   return `etcdops.done.${kind}.${clusterToken(cluster)}`;
 }
@@ -155,7 +149,6 @@ export function noticesKey(cluster: string | undefined): string {
   return `${NOTICES_PREFIX}${cluster === undefined ? 'fleet' : `cluster.${clusterToken(cluster)}`}`;
 }
 
-/** Returns the KV key of a cluster. */
 export function clusterKey(cluster: string): string {
   return clusterToken(cluster);
 }

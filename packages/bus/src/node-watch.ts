@@ -17,9 +17,7 @@ import { BUS_READS } from './retry-read.ts';
 const STREAMS_IN_BOTH_ACCOUNTS = [TASKS_STREAM, HISTORY_STREAM, bucketStream(STATE_BUCKET)];
 const CORE_STREAMS = [...STREAMS_IN_BOTH_ACCOUNTS, bucketStream(CLUSTERS_BUCKET), bucketStream(OWNERS_BUCKET)];
 const OPS_STREAMS = [...STREAMS_IN_BOTH_ACCOUNTS, bucketStream(JOBS_BUCKET)];
-/**
- * Each check of the NATS nodes reads about this many healthy streams. If there are more streams, successive checks take them in rotation.
- */
+/** Each check reads about this many healthy streams. If there are more streams, successive checks take them in rotation. */
 const STREAMS_PER_CHECK = 50;
 /**
  * A follower that has not responded for this long counts as down. Followers respond every second, but NATS may take minutes to mark a
@@ -56,21 +54,23 @@ export class NodeWatch {
       ...[...CORE_STREAMS, ...clusters.map(eventsStream)].map((name) => ({ account: bus, name, key: name })),
       ...OPS_STREAMS.map((name) => ({ account: ops, name, key: `ops.${name}` })),
     ].filter(({ account }) => account.isClustered);
+    // Each check reads the healthy streams of one turn, and all streams that are degraded or not read yet.
     const turns = Math.ceil(streams.length / STREAMS_PER_CHECK);
     const turn = this.#checkCount++ % turns;
     const readings = new Map<string, StreamReading>();
+    // A single NATS server has no replicas, so there is nothing to read, and no node is degraded.
     let isKnown = bus.connected && streams.length === 0;
     const read = async ([index, { account, name, key }]: [number, (typeof streams)[number]]): Promise<void> => {
-      const before = this.#readings.get(key);
-      if (before !== undefined) readings.set(key, before);
-      if (before?.degraded.length === 0 && index % turns !== turn) return;
+      const previous = this.#readings.get(key);
+      if (previous !== undefined) readings.set(key, previous);
+      if (previous?.degraded.length === 0 && index % turns !== turn) return;
       const info = await account
         .jsm()
         .then((jsm) => jsm.streams.info(name))
         .catch(() => undefined);
       if (!info?.cluster?.leader) return;
       isKnown = true;
-      readings.set(key, readReplicas(info, before, monotonicMs()));
+      readings.set(key, readReplicas(info, previous, monotonicMs()));
     };
     await fetchAll([...streams.entries()], read, BUS_READS);
     this.#readings = readings;
@@ -78,6 +78,7 @@ export class NodeWatch {
   }
 }
 
+/** Returns the degraded replicas of one stream. A replica that was already degraded in `before` keeps its `sinceMs`. */
 export function readReplicas(
   { cluster, state }: StreamInfo,
   before: StreamReading | undefined,

@@ -7,7 +7,6 @@ import type { Bus } from './connection.ts';
 export interface PullOptions {
   stream: string;
   consumer: string;
-  /** Maximum number of messages. */
   batch: number;
   /** Maximum bytes, including subjects and headers. A single message above this limit is never delivered. */
   bytesMax?: number;
@@ -52,28 +51,31 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
   const { signal, batch, bytesMax, expiresMs } = options;
   const messages: Msg[] = [];
   if (signal?.aborted === true) return { messages, end: 'cancelled' };
-  const { promise: ended, resolve: end } = Promise.withResolvers<Pulled['end']>();
+  const { promise: ended, resolve: endWith } = Promise.withResolvers<Pulled['end']>();
   const inbox = bus.createInbox();
   const subscription = bus.nc.subscribe(inbox, {
     callback: (error, message) => {
-      if (error !== null) return end('lost');
+      if (error !== null) return endWith('lost');
       const status = message.headers?.code ?? 0;
       // A status message has the inbox as its subject, whereas a stored message keeps its original subject.
       if (status !== 0 && message.subject === inbox) {
-        return status === HEARTBEAT_STATUS ? silence.refresh() : end(toPullEnd(status, message.headers!.description));
+        return status === HEARTBEAT_STATUS
+          ? silenceTimer.refresh()
+          : endWith(toPullEnd(status, message.headers!.description));
       }
       messages.push(message);
-      silence.refresh();
-      if (messages.length === batch) end('full');
+      silenceTimer.refresh();
+      if (messages.length === batch) endWith('full');
     },
   });
   const hasHeartbeat = bus.isClustered && expiresMs >= LONG_PULL_MS;
   const quietMs = hasHeartbeat ? 2 * HEARTBEAT_MS : expiresMs;
-  const silence = new ResponseTimer(() => end('lost'), Math.max(quietMs, bus.requestTimeoutMs) + SILENCE_MS);
-  const onAbort = () => end('cancelled');
+  // Every message or heartbeat restarts this timer. If it fires, the server has stopped responding.
+  const silenceTimer = new ResponseTimer(() => endWith('lost'), Math.max(quietMs, bus.requestTimeoutMs) + SILENCE_MS);
+  const onAbort = () => endWith('cancelled');
   signal?.addEventListener('abort', onAbort, { once: true });
   const stopListening = bus.onStatus((status) => {
-    if (status.type === 'disconnected' || status.type === 'closed') end('lost');
+    if (status.type === 'disconnected' || status.type === 'closed') endWith('lost');
   });
   try {
     const request = {
@@ -89,14 +91,13 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
     // Messages may still arrive for a cancelled pull request. They may also arrive after the server's heartbeats for the request have
     // stopped, because the NATS node may merely be slow.
     const mayStillWait = reason === 'cancelled' || (reason === 'lost' && hasHeartbeat);
-    // Draining collects the messages that are still in transit. Otherwise they would be redelivered only after their acknowledgement
-    // timeout.
+    // Draining collects the messages in transit. Otherwise they would be redelivered only after their acknowledgement timeout.
     if (mayStillWait && bus.connected) await subscription.drain().catch(() => {});
     return { messages, end: messages.length >= batch ? 'full' : reason };
   } catch (error) {
     throw toBusError(error, `Pulling from ${options.stream}`);
   } finally {
-    silence.clear();
+    silenceTimer.clear();
     signal?.removeEventListener('abort', onAbort);
     stopListening();
     if (!subscription.isClosed()) subscription.unsubscribe();

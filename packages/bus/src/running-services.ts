@@ -42,14 +42,16 @@ const GATHER_MS = 4_000;
 
 /**
  * Returns which services are running, based on their activity in NATS. This needs no heartbeats, and also finds services of other versions.
- * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function runningServices(bus: Bus): Promise<RunningServices> {
-  const results = await Promise.all([findScheduler, findWatcher, findWorkers].map((find) => poll(() => find(bus))));
+  const results = await Promise.all(
+    [findScheduler, findWatcher, findWorkers].map((find) => pollUntilRunning(() => find(bus))),
+  );
   return Object.assign({}, ...results) as RunningServices;
 }
 
-async function poll(find: () => Promise<RunningServices>): Promise<RunningServices> {
+/** Repeats a check until every service has been seen running once, or the attempts are used up. */
+async function pollUntilRunning(find: () => Promise<RunningServices>): Promise<RunningServices> {
   const seen: RunningServices = {};
   const areAllRunning = async (): Promise<boolean> => {
     for (const [name, isRunning] of Object.entries(await find())) seen[name] = isRunning || seen[name] === true;
@@ -65,6 +67,7 @@ async function findScheduler(bus: Bus): Promise<RunningServices> {
   const scheduler = consumers.some(
     (consumer) => consumer.config.filter_subject === DONE_SUBJECTS && consumer.num_waiting > 0,
   );
+  // `num_waiting` counts open pull requests. If none is found in an incomplete list, the scheduler's state is unknown.
   return scheduler || isComplete ? { scheduler } : {};
 }
 
@@ -81,6 +84,7 @@ async function findWorkers(bus: Bus): Promise<RunningServices> {
   return Object.fromEntries(workers.filter(([, isRunning]) => isRunning || isComplete));
 }
 
+/** Returns whether a worker is waiting for a task of this consumer, or is running one. */
 function hasActiveWorker({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
   return num_waiting > 0 || num_ack_pending > 0;
 }

@@ -56,25 +56,28 @@ export async function measureUnreservedBytes(
   replicas: number,
 ): Promise<number | undefined> {
   const isStandalone = await checkStandalone(bus);
+  // `connect_urls` lists the nodes. The probe asks for more replicas than there are nodes, so that it always fails.
   if (!isStandalone && (replicas >= REPLICAS_MAX || bus.nc.info?.connect_urls?.length !== replicas)) return undefined;
+  // Returns undefined if NATS refuses the probe for an unexpected reason.
   const fits = async (bytes: number): Promise<boolean | undefined> => {
     const impossible = isStandalone ? INVALID : { num_replicas: REPLICAS_MAX };
     const refusal = await requestRefusal(bus, { ...impossible, max_bytes: bytes });
     const expected = isStandalone ? [API_ERROR.invalidStream, API_ERROR.insufficientStorage] : [API_ERROR.noPeers];
     return expected.some((code) => isApiError(refusal, code)) ? !isOverCapacity(refusal) : undefined;
   };
-  let [low, high] = [0, wantedBytes];
+  let [fittingBytes, tooManyBytes] = [0, wantedBytes];
   let bytes = wantedBytes;
   do {
     const doesFit = await fits(bytes);
     if (doesFit === undefined) return undefined;
-    if (doesFit) low = bytes;
-    else high = bytes;
-    bytes = Math.floor((low + high) / 2);
-  } while (high - low > MIB);
-  return low;
+    if (doesFit) fittingBytes = bytes;
+    else tooManyBytes = bytes;
+    bytes = Math.floor((fittingBytes + tooManyBytes) / 2);
+  } while (tooManyBytes - fittingBytes > MIB);
+  return fittingBytes;
 }
 
+/** Tries to create the probe stream, and returns the error with which NATS refuses it, or undefined if NATS accepts it. */
 async function requestRefusal(bus: Bus, config: Partial<StreamConfig>): Promise<unknown> {
   const { streams } = await bus.slowJsm();
   try {

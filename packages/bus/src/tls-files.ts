@@ -32,11 +32,13 @@ function identityCheck(servers: readonly string[]) {
   const hosts = servers.map(
     (server) => URL.parse(server.includes('://') ? server : `nats://${server}`)?.hostname ?? '',
   );
-  const addresses = hosts.map((host) => host.replaceAll(/[[\]]/g, '')).filter((host) => isIP(host) !== 0);
+  // An IPv6 address has brackets in a URL, but not in a certificate.
+  const ipAddresses = hosts.map((host) => host.replaceAll(/[[\]]/g, '')).filter((host) => isIP(host) !== 0);
   return (host: string, certificate: PeerCertificate): Error | undefined => {
-    const problems = [...(host === 'localhost' ? addresses : []), host].map((name) =>
+    const problems = [...(host === 'localhost' ? ipAddresses : []), host].map((name) =>
       checkServerIdentity(name, certificate),
     );
+    // `undefined` is a successful check, and one is enough.
     return problems.includes(undefined) ? undefined : problems[0];
   };
 }
@@ -53,19 +55,19 @@ class ReloadingTlsFiles {
   }
 
   get ca(): string | undefined {
-    return read(this.#files.caFile, 'certificates');
+    return readTlsFile(this.#files.caFile, 'certificates');
   }
 
   get cert(): string | undefined {
-    return read(this.#files.certFile, 'certificates');
+    return readTlsFile(this.#files.certFile, 'certificates');
   }
 
   get key(): string | undefined {
-    return read(this.#files.keyFile, 'key');
+    return readTlsFile(this.#files.keyFile, 'key');
   }
 }
 
-function read(path: string | undefined, use: PemUse): string | undefined {
+function readTlsFile(path: string | undefined, use: PemUse): string | undefined {
   if (path === undefined) return undefined;
   try {
     return readPem(readFileSync(path), use);

@@ -58,10 +58,7 @@ const DAY_MS = 86_400_000;
  * their clocks differ by less than this window.
  */
 const DUPLICATE_WINDOW_MS = 120_000;
-/**
- * A watcher counts as dead if it sends no heartbeat for this time. The heartbeat interval is 1.5 s, and a dead watcher is replaced within
- * 10 s.
- */
+/** A watcher counts as dead after this long without a heartbeat. It sends one every 1.5 s, and a dead one is replaced within 10 s. */
 export const WATCHER_SILENCE_MS = 4_000;
 /**
  * The TTL of the key that assigns a cluster to a watcher. A watcher with many clusters renews each of its keys less often, so the TTL must
@@ -75,10 +72,7 @@ export const SESSION_AGE_MS_MAX = 7 * DAY_MS;
 /** Size limit of the buckets for console users and revoked sessions, whose entries have a few hundred bytes each. */
 const CONSOLE_BYTES_MAX = 4 * MIB;
 const TRIES_MAX = 5;
-/**
- * How long to retry while NATS reports too few nodes. After nodes start or rejoin, the leader needs some time to count them all as
- * available.
- */
+/** How long to retry while NATS reports too few nodes. After nodes start or rejoin, the leader needs some time to count them all. */
 const PEERS_WAIT_MS = 30_000;
 /**
  * How long to retry while NATS reports too little storage. Nodes report freed storage to their leader up to a second late
@@ -163,9 +157,7 @@ function bucketConfigs(options: TopologyOptions): Config[] {
 }
 
 export interface EventStreamOptions {
-  /**
-   * Size limit of the event stream. When the stream is full, the watcher must stop capturing changes. NATS reserves this much disk space.
-   */
+  /** The size limit of the event stream, which NATS reserves on disk. When the stream is full, the watcher must stop capturing. */
   bytesMax: number;
   replicas?: number | undefined;
 }
@@ -205,7 +197,6 @@ export async function ensureStreamSize(bus: Bus, name: string, { bytesMax, repli
   await ensureStream(bus, { ...config, max_bytes: bytesMax, num_replicas: replicas });
 }
 
-/** Removes the event stream of a cluster that is no longer managed. */
 export async function removeEventStream(bus: Bus, cluster: string): Promise<void> {
   const jsm = await bus.slowJsm();
   try {
@@ -233,11 +224,11 @@ function streamConfig(name: string, subjects: string[], replicas: number | undef
  * Returns the stream configuration of a KV bucket. It is what the NATS client would create, but without direct gets, which replicas could
  * answer with stale values.
  */
-function bucketConfig(name: string, replicas: number | undefined, bytesMax: number, history: number): Config {
+function bucketConfig(name: string, replicas: number | undefined, bytesMax: number, valuesPerKey: number): Config {
   return {
     ...streamConfig(bucketStream(name), [`$KV.${name}.>`], replicas, bytesMax),
     discard: DiscardPolicy.New,
-    max_msgs_per_subject: history,
+    max_msgs_per_subject: valuesPerKey,
     allow_rollup_hdrs: true,
     deny_delete: true,
     allow_direct: false,
@@ -260,6 +251,7 @@ const USER_SETTINGS_OF_EVENT_STREAM: readonly (keyof StreamConfig)[] = [...USER_
 /** Settings that are never adjusted. An existing stream with other values is refused. */
 const ESSENTIAL = ['retention', 'storage', 'discard', 'discard_new_per_subject', 'allow_rollup_hdrs'] as const;
 
+/** Creates a stream or adjusts the existing one, and retries after temporary failures. */
 async function ensureStream(bus: Bus, config: Config): Promise<void> {
   const jsm = await bus.jsm();
   const startMs = performance.now();
@@ -306,18 +298,19 @@ async function readStream(jsm: JetStreamManager, name: string): Promise<StreamIn
 async function compareOrAdjust(
   jsm: JetStreamManager,
   wanted: Config,
-  { config: echoed, state }: StreamInfo,
+  { config: current, state }: StreamInfo,
 ): Promise<void> {
-  const isNewer = isOfLaterTopology(echoed);
+  // A stream that a newer version of etcd-ops has set up is left as it is, except for the user's own settings.
+  const isNewer = isOfLaterTopology(current);
   const userSettings = isEventsStream(wanted.name) ? USER_SETTINGS_OF_EVENT_STREAM : USER_SETTINGS;
-  if (!isNewer) assertEssentials(wanted, echoed);
+  if (!isNewer) assertEssentials(wanted, current);
   const changes: Partial<StreamUpdateConfig> = {};
   for (const field of ADJUSTABLE) {
     if (isNewer && !userSettings.includes(field)) continue;
-    // Do not lower the size limit of an event stream below its current size, because NATS would drop the oldest events to meet the new
-    // limit.
+    // Do not lower the limit of an event stream below its current size, because NATS would drop the oldest events to meet it.
     if (field === 'max_bytes' && isEventsStream(wanted.name) && state.bytes > wanted.max_bytes!) continue;
-    if (wanted[field] !== undefined && wanted[field] !== (echoed[field] ?? false)) {
+    // The server omits a setting whose value is false.
+    if (wanted[field] !== undefined && wanted[field] !== (current[field] ?? false)) {
       Object.assign(changes, { [field]: wanted[field] });
     }
   }
@@ -329,13 +322,13 @@ async function compareOrAdjust(
   }
 }
 
-function assertEssentials(wanted: Config, echoed: StreamConfig): void {
+function assertEssentials(wanted: Config, current: StreamConfig): void {
   for (const field of ESSENTIAL) {
-    if (wanted[field] === undefined || (echoed[field] ?? false) === wanted[field]) continue;
-    throw mismatchError(wanted, field, echoed[field]);
+    if (wanted[field] === undefined || (current[field] ?? false) === wanted[field]) continue;
+    throw mismatchError(wanted, field, current[field]);
   }
-  if (echoed.subjects.join(' ') !== wanted.subjects?.join(' ')) {
-    throw mismatchError(wanted, 'subjects', echoed.subjects);
+  if (current.subjects.join(' ') !== wanted.subjects?.join(' ')) {
+    throw mismatchError(wanted, 'subjects', current.subjects);
   }
 }
 

@@ -18,12 +18,12 @@ export type SkipReason =
   | 'foreign-timeline'
   /** The publisher stopped in the middle of a multi-part message. This is harmless, because the next publisher sends the changes again. */
   | 'incomplete'
-  /** The message cannot be decoded. */
   | 'invalid'
   /** The stream has no message with this sequence number any more. */
   | 'missing';
 
 export type Verdict =
+  /** The reader takes the rows from the revision `keepFrom` on, and then moves to the position `next`. */
   | { verdict: 'accept'; keepFrom: Revision; next: Expectation }
   /**
    * The message is a start event, which announces that capturing continues at position `next`. `contiguous` is false if the changes between

@@ -38,6 +38,7 @@ export class EventAssembler {
     return this.#expected;
   }
 
+  /** Adds the next stored message. Returns the event that it completes, if any, and the ranges that were skipped. */
   push(stored: StoredEvent): { event?: EventRead; skipped: Skipped[] } {
     const { whole, skipped } = this.#joiner.push(stored);
     const skippedParts = skipped === undefined ? [] : [skipped];
@@ -52,6 +53,7 @@ export class EventAssembler {
     }
   }
 
+  /** Decodes a complete message, and advances the expected position only if the message is valid. */
   #accept(whole: WholeEvent): EventRead | Skipped {
     const { headers, firstSequence, lastSequence } = whole;
     const verdict = acceptEvent(this.#expected, headers);
@@ -75,6 +77,7 @@ export class EventAssembler {
   }
 }
 
+/** Builds the event from the rows at or above the revision `keepFrom`. The reader already has the earlier rows. */
 function rowsEvent(
   headers: EventHeaders,
   rows: RowBlock,

@@ -6,10 +6,7 @@ import { invalid, START_CAUSES, type EventHeaders, type EventMessage } from './e
 /** Version of the event format, which docs/internals/MESSAGES.md specifies. */
 const EVENT_VERSION = 1;
 const ROW_BLOCK_LENGTH_BYTES = 4;
-/**
- * Maximum payload of an event. A larger payload would need a single revision of more than a gigabyte, which is far above etcd's request
- * size limit.
- */
+/** A larger payload would need a single revision of more than a gigabyte, which is far above etcd's request size limit. */
 const EVENT_PAYLOAD_BYTES_MAX = 2 ** 30;
 export const EVENT_PARTS_MAX = 65_536;
 
@@ -106,10 +103,10 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
   if (kind === 'start' && cause === undefined) {
     throw invalid(`a start message has the unknown cause ${JSON.stringify(text(HEADER.cause))}`);
   }
-  const optional = (name: string) => (text(name) === '' ? undefined : decodeInteger(name, text(name)));
-  const after = optional(HEADER.after);
-  const compacted = optional(HEADER.compacted);
-  const leasesAskedTo = optional(HEADER.leasesAskedTo);
+  const optionalInteger = (name: string) => (text(name) === '' ? undefined : decodeInteger(name, text(name)));
+  const after = optionalInteger(HEADER.after);
+  const compacted = optionalInteger(HEADER.compacted);
+  const leasesAskedTo = optionalInteger(HEADER.leasesAskedTo);
   const headers: EventHeaders = {
     kind,
     epoch: requireMatch(HEADER.epoch, text(HEADER.epoch), /^[0-9a-f]{32}$/),
@@ -130,6 +127,7 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
     ...(compacted === undefined ? {} : { compacted }),
     ...(leasesAskedTo === undefined ? {} : { leasesAskedTo }),
   };
+  // `first` may be `last + 1`, which is an event without rows.
   if (headers.first > headers.last + 1) throw invalid(`revisions ${headers.first} to ${headers.last}`);
   if (headers.payloadBytes > EVENT_PAYLOAD_BYTES_MAX) {
     throw invalid(`a payload of ${headers.payloadBytes} bytes exceeds the limit`);
@@ -137,6 +135,7 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
   return headers;
 }
 
+/** Parses `2/5`, which means the second of five parts. */
 function decodePart(text: string): [number, number] {
   const match = /^(\d{1,5})\/(\d{1,5})$/.exec(text);
   const [part, parts] = [Number(match?.[1]), Number(match?.[2])];

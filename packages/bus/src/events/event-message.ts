@@ -81,10 +81,11 @@ export interface EventHeaders {
 
 export function headersOf(message: EventMessage, epoch: string, payloadBytes: number, parts: number): EventHeaders {
   const { kind, timeline, clusterId, digest, observedMs } = message;
-  const asked = message.leasesAskedTo === undefined ? {} : { leasesAskedTo: message.leasesAskedTo };
-  const common = { epoch, timeline, clusterId, digest, observedMs, part: 1, parts, payloadBytes, ...asked };
+  const leasesAsked = message.leasesAskedTo === undefined ? {} : { leasesAskedTo: message.leasesAskedTo };
+  const common = { epoch, timeline, clusterId, digest, observedMs, part: 1, parts, payloadBytes, ...leasesAsked };
   if (message.kind === 'rows') {
     const { first, last, digestRows } = message;
+    // A row block begins with its number of rows.
     const counts = { rowCount: message.rowBlock.readUInt32LE(0), leaseCount: message.leases.length };
     return { kind, ...common, ...counts, first, last, digestRows };
   }
@@ -117,10 +118,7 @@ export function startOf(headers: EventHeaders): StartEvent {
   };
 }
 
-/**
- * Checks that the rows are whole revisions, contiguous from `first` to `last`. A missing revision would otherwise be lost unnoticed.
- * @throws EtcdOpsError BUS_MESSAGE_INVALID
- */
+/** Checks that the rows are whole revisions, contiguous from `first` to `last`. A missing revision would otherwise be lost unnoticed. */
 export function assertContiguous(rows: RowBlock, first: Revision, last: Revision): void {
   if (rows.rowCount === 0) {
     if (first !== last + 1) throw invalid(`it has no rows for the revisions ${first} to ${last}`);
@@ -128,10 +126,11 @@ export function assertContiguous(rows: RowBlock, first: Revision, last: Revision
   }
   let expected = first;
   for (let row = 0; row < rows.rowCount; row++) {
-    const main = rows.main(row);
-    if (main === expected) continue;
-    if (main !== expected + 1 || row === 0) throw invalid(`row ${row} has the revision ${main} after ${expected}`);
-    expected = main;
+    // A row has the same revision as the row before it, or the next one. The first row must have the revision `first`.
+    const actual = rows.main(row);
+    if (actual === expected) continue;
+    if (actual !== expected + 1 || row === 0) throw invalid(`row ${row} has the revision ${actual} after ${expected}`);
+    expected = actual;
   }
   if (expected !== last) throw invalid(`its rows end at revision ${expected} instead of ${last}`);
 }

@@ -99,7 +99,6 @@ export class EventWriter {
    * Opens a writer that appends to the event stream. `last` in the result gives the etcd revision from which capturing resumes. If `last`
    * is absent, the caller must find that revision elsewhere: first in the upload position that is recorded in NATS, and then in the
    * backups. The caller must then publish a start event before any changes. See `TailState` for the fields `beginning` and `all`.
-   * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
    */
   static async open(
     bus: Bus,
@@ -169,7 +168,6 @@ export class EventWriter {
   /**
    * Waits until the stream has enough free space for a message of this size. The wait also ends when purging uploaded messages cannot free
    * any more space.
-   * @throws EtcdOpsError BUS_*, CANCELLED
    */
   async awaitSpace(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
     const startMs = performance.now();
@@ -196,10 +194,7 @@ export class EventWriter {
     this.#closedBy ??= this.#mustReopenError('it was closed');
   }
 
-  /**
-   * Checks that readers would accept this message, and returns their next position. If readers would skip the message, the writer has a
-   * bug.
-   */
+  /** Checks that readers would accept this message, and returns their next position. If they would skip it, the writer has a bug. */
   #checkAccepted(headers: EventHeaders): Expectation {
     if (this.#expected === undefined && headers.kind !== 'start') {
       throw new Error('EventWriter: the first message of a stream is a start');
@@ -209,6 +204,7 @@ export class EventWriter {
     throw new Error(`EventWriter: readers would skip ${headers.first}..${headers.last} (${verdict.reason})`);
   }
 
+  /** Publishes one part, and retries only while the stream is full. */
   async #publishPart(headers: EventHeaders, bytes: Buffer, options: PublishOptions): Promise<void> {
     const startMs = performance.now();
     for (let attempt = 0; ; attempt++) {
@@ -228,6 +224,7 @@ export class EventWriter {
           }
           throw this.#fencedError(error);
         }
+        // `storeFailed` without a disk error means a full stream. Every other error ends this writer.
         if (!isApiError(error, API_ERROR.storeFailed) || isDiskRefusal(error)) throw this.#toPublishError(error);
         // The stream is full, so the same message is retried until trimming frees space. The sequence check prevents duplicates.
         const blockedMs = performance.now() - startMs;
@@ -260,7 +257,7 @@ export class EventWriter {
   /** Rejects as soon as the connection breaks. A request in flight would otherwise wait for its timeout. */
   async #orDisconnect<T>(request: Promise<T>): Promise<T> {
     const { promise: broken, reject } = Promise.withResolvers<never>();
-    const stop = this.#bus.onStatus((status) => {
+    const unsubscribe = this.#bus.onStatus((status) => {
       if (status.type === 'disconnected' || status.type === 'closed') {
         reject(this.#mustReopenError('the connection broke'));
       }
@@ -269,7 +266,7 @@ export class EventWriter {
     try {
       return await Promise.race([request, broken]);
     } finally {
-      stop();
+      unsubscribe();
       // Prevent an unhandled rejection, because the request may still reject after the disconnect has won the race.
       request.catch(() => {});
     }
@@ -285,6 +282,7 @@ export class EventWriter {
       messageAtLeader(this.#bus, this.#cluster, sequence),
       streamFacts(this.#bus, this.#cluster),
     ]);
+    // The part must also be the newest message. Otherwise another writer has published after it.
     if (stored === undefined || facts.lastSequence !== sequence) return false;
     try {
       const storedHeaders = decodeHeaders(stored.headers);

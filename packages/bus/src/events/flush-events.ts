@@ -27,10 +27,7 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 const FLUSH_TIMEOUT_MS = 12_000;
 const POLL_PAUSE_MS = 50;
 const REQUEST_PAUSE_MS = 250;
-/**
- * Tolerated clock skew. The time of a change comes from the watcher's clock, but the time of its NATS message comes from the NATS server's
- * clock.
- */
+/** The time of a change comes from the watcher's clock, but the time of its NATS message comes from the NATS server's clock. */
 const CLOCK_SKEW_MS = 60_000;
 /** If the etcd watch lags by more than this, it is not expected to catch up while the caller waits for the upload. */
 const LAG_MS_MAX = 10_000;
@@ -65,6 +62,7 @@ export async function flushEvents(
   cluster: string,
   options: FlushOptions = {},
 ): Promise<UnstoredChanges | undefined> {
+  // A full snapshot that is selected by name is already in the store.
   if (options.upTo?.kind === 'snapshot') return undefined;
   try {
     const stream = await streamFacts(bus, cluster);
@@ -86,10 +84,11 @@ async function awaitDelta(
   stream: StreamFacts,
   { ops, upTo, timeoutMs = FLUSH_TIMEOUT_MS, isStopping = false, signal }: FlushOptions,
 ): Promise<string | undefined> {
+  // A shutdown uses the plain deadline `stopMs`. Otherwise `timer` decides, which does not count the time spent waiting for CPU.
   const stopMs = monotonicMs() + timeoutMs;
   using timer = new ResponseTimer(() => undefined, timeoutMs);
   const task = { id: randomUUID(), kind: 'delta', cluster } as const;
-  const request = async (): Promise<string> => {
+  const requestDelta = async (): Promise<string> => {
     if (ops !== undefined) {
       return (await callApi(ops, 'snapshot', task, { answer: snapshotAnswerSchema, timeoutMs })).outcome;
     }
@@ -105,6 +104,7 @@ async function awaitDelta(
   let isQueued = false;
   let refusal: string | undefined;
   for (;;) {
+    // The timeout is read first, so that one more check follows after it has passed.
     const isLastPoll = isStopping ? monotonicMs() >= stopMs : timer.isOver;
     const position = (await positions(bus).get(positionKey(cluster)))?.value;
     if (position !== undefined && isStored(position, stream, upTo)) return undefined;
@@ -127,7 +127,7 @@ async function awaitDelta(
     }
     try {
       // The queue refuses the request while an earlier delta task is queued or running. The request is then retried.
-      isQueued = (await request()) === 'accepted';
+      isQueued = (await requestDelta()) === 'accepted';
       refusal = undefined;
     } catch (error) {
       if (!isEtcdOpsError(error)) throw error;
@@ -135,6 +135,7 @@ async function awaitDelta(
     }
     if (!isQueued) await systemClock.sleep(REQUEST_PAUSE_MS, signal);
   }
+  // The wait has timed out. Report the most specific reason: the task's own, the refusal of the request, or the timeout.
   const attempt = (await attempts(bus).get(attemptKey(task)))?.value;
   const obstacle = attempt?.failure ?? attempt?.waitingFor;
   const waitedMs = isStopping ? timeoutMs : stretched(timeoutMs);
@@ -149,21 +150,22 @@ export function isStored(
 ): boolean {
   const { timeline = position.timeline, revision = Infinity, timeMs = Infinity } = upTo ?? {};
   return (
+    // Everything is uploaded.
     position.sequence >= stream.lastSequence ||
+    // The point is in an earlier timeline, or at an uploaded revision.
     timeline < position.timeline ||
     (timeline === position.timeline && revision <= position.revision) ||
+    // The point is older than the oldest message in the stream, and the messages before that one were uploaded.
     (timeMs < Date.parse(stream.firstStoredAt) - CLOCK_SKEW_MS && !hasDropped(position, stream))
   );
 }
 
-/**
- * Returns whether the stream has lost messages that were not uploaded yet. The uploader purges only uploaded messages, so it never causes
- * this.
- */
+/** Returns whether the stream has lost messages that were not uploaded yet. The uploader's own purges never cause this. */
 function hasDropped({ sequence }: Pick<Position, 'sequence'>, stream: Pick<StreamFacts, 'firstSequence'>): boolean {
   return stream.firstSequence > sequence + 1;
 }
 
+/** Returns whether the watcher has paused the capture because the disk is nearly full. */
 function isPaused({ watching, failingSince, failure }: CaptureFacts): boolean {
   return !watching && failingSince !== undefined && failure?.code === 'DISK_FAILED';
 }
@@ -174,6 +176,7 @@ function isPaused({ watching, failingSince, failure }: CaptureFacts): boolean {
  */
 function whyUncaptured(capture: CaptureFacts): string | undefined {
   const { watching, failingSince, failure, revision = Infinity, seen, lagMs = 0 } = capture;
+  // `seen` is etcd's newest known revision, and `revision` is the last captured one.
   const isBehind = seen !== undefined && seen.revision > revision;
   if (isPaused(capture) || (isBehind && !watching && failingSince !== undefined)) return failure?.message;
   return isBehind && lagMs > LAG_MS_MAX ? 'the capture is behind etcd' : undefined;
@@ -185,6 +188,7 @@ function whyUncaptured(capture: CaptureFacts): string | undefined {
  */
 function describeCapture(capture: CaptureFacts, stream: StreamFacts): Partial<UnstoredChanges> {
   const { timeline, revision, seen, at } = capture;
+  // The watcher's report is outdated if the stream has received a message since.
   const isCurrent = Date.parse(at) >= Date.parse(stream.lastStoredAt);
   const isKnown = timeline !== undefined && revision !== undefined && isCurrent;
   return {

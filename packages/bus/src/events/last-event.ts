@@ -51,15 +51,16 @@ export async function readTailState(
   const facts = await streamFacts(bus, cluster);
   const { lastSequence, bytesMax, messages, firstSequence } = facts;
   if (messages === 0) return { lastSequence, bytesMax, all: { facts, events: [] } };
-  for (let scanned = options.scannedMessagesMax ?? SCANNED_MESSAGES_MAX; ; scanned *= SCAN_GROWTH) {
-    const from = Math.max(firstSequence, lastSequence - scanned + 1);
+  for (let scanCount = options.scannedMessagesMax ?? SCANNED_MESSAGES_MAX; ; scanCount *= SCAN_GROWTH) {
+    const from = Math.max(firstSequence, lastSequence - scanCount + 1);
     const range = { from, to: lastSequence, facts, headersOnly: true };
-    const signal = options.signal === undefined ? {} : { signal: options.signal };
+    const signalOption = options.signal === undefined ? {} : { signal: options.signal };
     const { follower, events } = await followMessages(
-      storedMessages(bus, cluster, { ...range, ...signal }),
+      storedMessages(bus, cluster, { ...range, ...signalOption }),
       firstSequence,
     );
     const { last, expected, beginning } = follower;
+    // No valid message was found yet, so scan further back.
     if (last === undefined && from > firstSequence) continue;
     return {
       lastSequence,

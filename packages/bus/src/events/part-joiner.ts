@@ -28,7 +28,7 @@ export interface Skipped {
 export class PartJoiner {
   readonly #trimmedBelow: number;
   /** The parts that have been read of an unfinished event. `next` is the stream sequence of its next part. */
-  #group: { headers: EventHeaders; firstSequence: number; next: number; payloads: Buffer[] } | undefined;
+  #unfinished: { headers: EventHeaders; firstSequence: number; next: number; payloads: Buffer[] } | undefined;
 
   /**
    * `trimmedBelow` is the first sequence that is still in the stream. After a purge, the stream may begin with the last part of a
@@ -50,18 +50,19 @@ export class PartJoiner {
     } catch (error) {
       // This message has a newer format. Skipping it would lose its rows, so fail, and leave the stream to a newer version of etcd-ops.
       if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) throw error;
-      this.#group = undefined;
+      this.#unfinished = undefined;
       const detail = error instanceof Error ? error.message : String(error);
       const { sequence } = stored;
       return { skipped: { reason: 'invalid', firstSequence: sequence, lastSequence: sequence, detail } };
     }
     const payloads = stored.payload === undefined ? [] : [stored.payload];
-    const group = this.#group;
-    if (group !== undefined && continues(group, headers, stored.sequence)) {
-      group.payloads.push(...payloads);
-      group.next++;
+    const open = this.#unfinished;
+    if (open !== undefined && isNextPart(open, headers, stored.sequence)) {
+      open.payloads.push(...payloads);
+      open.next++;
       return headers.part === headers.parts ? this.#finish(stored.sequence) : {};
     }
+    // The message does not continue the unfinished event, so that event is skipped, and a new one must begin with its first part.
     const unfinished = this.end();
     const skipped = unfinished === undefined ? {} : { skipped: unfinished };
     const isFirstInStream = stored.sequence === this.#trimmedBelow;
@@ -74,22 +75,23 @@ export class PartJoiner {
         },
       };
     }
+    // For an event whose first parts were purged, this is the sequence that its first part had.
     const firstSequence = stored.sequence - headers.part + 1;
-    this.#group = { headers, firstSequence, next: stored.sequence + 1, payloads };
+    this.#unfinished = { headers, firstSequence, next: stored.sequence + 1, payloads };
     return headers.part === headers.parts ? { ...this.#finish(stored.sequence), ...skipped } : skipped;
   }
 
   /** Discards the parts of an incomplete message, if there are any. */
   end(): Skipped | undefined {
-    const group = this.#group;
-    this.#group = undefined;
+    const group = this.#unfinished;
+    this.#unfinished = undefined;
     if (group === undefined) return undefined;
     return { reason: 'incomplete', firstSequence: group.firstSequence, lastSequence: group.next - 1 };
   }
 
   #finish(lastSequence: number): { whole: WholeEvent } {
-    const { headers, firstSequence, payloads } = this.#group!;
-    this.#group = undefined;
+    const { headers, firstSequence, payloads } = this.#unfinished!;
+    this.#unfinished = undefined;
     const payload = payloads.length === 1 ? payloads[0]! : joinReceived(payloads);
     return { whole: { headers, firstSequence, lastSequence, ...(payloads.length === 0 ? {} : { payload }) } };
   }
@@ -102,7 +104,7 @@ function joinReceived(payloads: Buffer[]): Buffer {
   return payload;
 }
 
-function continues(
+function isNextPart(
   group: { headers: EventHeaders; firstSequence: number; next: number },
   part: EventHeaders,
   sequence: number,

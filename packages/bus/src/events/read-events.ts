@@ -24,16 +24,17 @@ export interface ReadEventsOptions {
  */
 export async function* readEvents(bus: Bus, cluster: string, options: ReadEventsOptions): AsyncGenerator<EventRead> {
   const assembler = new EventAssembler(options.expected);
-  let pending: Skipped | undefined;
+  let unreported: Skipped | undefined;
   const flushSkipped = (next?: Skipped): void => {
-    if (pending !== undefined) options.onSkipped?.(pending);
-    pending = next;
+    if (unreported !== undefined) options.onSkipped?.(unreported);
+    unreported = next;
   };
   for await (const stored of storedMessages(bus, cluster, options)) {
+    // `storedMessages` yields a `Skipped` range, which has no `sequence`, for messages that are missing from the stream.
     const { event, skipped } = 'sequence' in stored ? assembler.push(stored) : { event: undefined, skipped: [stored] };
     for (const range of skipped) {
-      if (pending !== undefined && isAdjacent(pending, range)) {
-        pending = { ...pending, lastSequence: range.lastSequence };
+      if (unreported !== undefined && isAdjacent(unreported, range)) {
+        unreported = { ...unreported, lastSequence: range.lastSequence };
       } else flushSkipped(range);
     }
     if (event === undefined) continue;
@@ -47,8 +48,8 @@ export async function* readEvents(bus: Bus, cluster: string, options: ReadEvents
  * Returns whether `next` continues a range of skipped messages. Ranges are merged, so that thousands of skipped messages after one missing
  * revision are reported only once.
  */
-function isAdjacent(pending: Skipped, next: Skipped): boolean {
-  return pending.reason === next.reason && pending.lastSequence + 1 === next.firstSequence;
+function isAdjacent(previous: Skipped, next: Skipped): boolean {
+  return previous.reason === next.reason && previous.lastSequence + 1 === next.firstSequence;
 }
 
 /** Returns whether skipped messages indicate damage or an unknown writer. Duplicate and unfinished messages are normal after a crash. */

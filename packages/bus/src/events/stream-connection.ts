@@ -54,7 +54,6 @@ interface SeenStream {
  *
  * A stream grows long while uploads fail, so `earlier` lets this call skip the range that a previous call checked. The range is skipped
  * only if its first and last messages are unchanged and no message is missing anywhere. Pass `all` if the headers have just been read.
- * @throws EtcdOpsError BUS_*, CANCELLED
  */
 export async function connectStream(
   bus: Bus,
@@ -67,12 +66,12 @@ export async function connectStream(
   const { firstSequence, lastSequence: to, messages } = facts;
   if (messages === 0) return {};
   const seen = all === undefined ? options.earlier?.seen : undefined;
-  const isContinued =
+  const skipsSeenRange =
     seen !== undefined && (await isSeenRangeUnchanged(bus, cluster, { seen, known, facts }, options.signal));
-  const from = isContinued ? seen.last.sequence + 1 : firstSequence;
+  const from = skipsSeenRange ? seen.last.sequence + 1 : firstSequence;
   let reader: StreamFollower | undefined;
   let first: EventHeaders | undefined;
-  if (isContinued) {
+  if (skipsSeenRange) {
     reader = new StreamFollower(seen.expected);
     reader.last = seen.last;
     first = seen.first;
@@ -80,7 +79,8 @@ export async function connectStream(
   const signal = options.signal === undefined ? {} : { signal: options.signal };
   const stored =
     from > to ? noMessages() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
-  for await (const event of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
+  // The second argument accepts a first message whose earlier parts were purged. That can only happen at the start of the stream.
+  for await (const event of all?.events ?? wholeEvents(stored, skipsSeenRange ? 0 : from)) {
     first ??= event.headers;
     // A reader that has no earlier history accepts only a start event, which marks where capturing begins. Rows are useless without a
     // history to add them to.
@@ -98,6 +98,7 @@ export async function connectStream(
     ...(last === undefined ? {} : { last }),
     ...(expected === undefined ? {} : { expected }),
   };
+  // Only a stream without any hole is remembered as `seen`, so that the next check can skip it.
   if (!isWhole || !hasNoHole(facts) || known === undefined) return connection;
   if (first === undefined || last === undefined || expected === undefined) return connection;
   return { ...connection, seen: { known, firstSequence, first, last, expected } };
@@ -115,6 +116,7 @@ async function isSeenRangeUnchanged(
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   const { known: knownBefore, last, expected } = seen;
+  // The earlier result does not apply if the known point has moved back or to another timeline, or has passed the checked range.
   if (known === undefined || known.timeline !== knownBefore.timeline || known.revision < knownBefore.revision) {
     return false;
   }

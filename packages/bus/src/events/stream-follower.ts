@@ -9,10 +9,7 @@ export type LastEvent = EventHeaders & {
   sequence: number;
 };
 
-/**
- * A marker in the event stream that begins a new stretch of history. The changes after it cannot be restored until a new full snapshot is
- * taken.
- */
+/** A marker that begins a new stretch of history. The changes after it cannot be restored until a new full snapshot is taken. */
 export type Beginning = EventHeaders & { cause: 'first' | 'fork' | 'gap' };
 
 /** Tracks a reader's position in an event stream: applies `acceptEvent` to each complete message, and remembers the last accepted one. */
@@ -48,6 +45,7 @@ export async function* wholeEvents(
 ): AsyncGenerator<WholeEvent> {
   const joiner = new PartJoiner({ trimmedBelow });
   for await (const stored of messages) {
+    // A `Skipped` range has no `sequence`. It stands for messages that are missing from the stream.
     const whole = 'sequence' in stored ? joiner.push(stored).whole : undefined;
     if (whole !== undefined) yield whole;
   }

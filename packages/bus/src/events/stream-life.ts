@@ -44,9 +44,11 @@ export async function withEventStream<T>(
     await ensureEventStream(bus, cluster, options);
   } catch (error) {
     if (!OUT_OF_STORAGE_CODES.some((code) => isCausedBy(error, code))) throw error;
+    // NATS has no capacity left for the stream. Free what removed clusters still reserve, and try once more.
     await releaseRemovedStreams(bus);
     await ensureEventStream(bus, cluster, options);
   }
+  // A cluster of the same name may have been removed earlier. Its records must not apply to the new one.
   await forgetRemovedCluster(bus, cluster);
   const written = await writeSpec();
   // Create the stream again if it is missing. If this cluster is being added again after a removal, an uploader may have deleted the stream
@@ -75,8 +77,10 @@ export async function releaseStream(
 ): Promise<StreamFacts | undefined> {
   const position = await positions(bus).get(positionKey(cluster));
   const facts = await streamFactsIfAny(bus, cluster);
+  // The removal is checked after the reads above, as late as possible, because the cluster may be added again.
   if (!(await isRemovedCluster(bus, cluster))) return undefined;
-  if (facts !== undefined && facts.messages > 0 && position?.value.sequence !== facts.lastSequence) return facts;
+  const hasBacklog = facts !== undefined && facts.messages > 0 && position?.value.sequence !== facts.lastSequence;
+  if (hasBacklog) return facts;
   if (facts !== undefined) await removeEventStream(bus, cluster);
   if (position !== undefined) await forgetPosition(position.key);
   return undefined;
@@ -88,8 +92,7 @@ export async function releaseStream(
  */
 export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   const jsm = await bus.slowJsm();
-  // Delete the upload position by purging the bucket's stream. The `operator` role may purge every stream, but may not write to the state
-  // bucket.
+  // Delete the upload position by a purge. The `operator` role may purge every stream, but may not write to the state bucket.
   const purge = (key: string) => jsm.streams.purge(bucketStream(STATE_BUCKET), { filter: stateSubject(key) });
   try {
     const managed = new Set(await clusterSpecs(bus).keys());
@@ -99,6 +102,7 @@ export async function releaseRemovedStreams(bus: Bus): Promise<void> {
     for (const cluster of streams.map(clusterOfStream)) {
       if (cluster === undefined || managed.has(clusterKey(cluster))) continue;
       const keptStream = await releaseStream(bus, cluster, purge);
+      // Skip a stream that was deleted, or whose limit is already that low.
       if (keptStream === undefined || keptStream.bytes + SPARE_BYTES >= keptStream.bytesMax) continue;
       await jsm.streams
         .update(eventsStream(cluster), { max_bytes: keptStream.bytes + SPARE_BYTES })

@@ -35,11 +35,11 @@ export function readTolerantly<T>(
   { versionMax = VERSION }: { versionMax?: number } = {},
 ): Read<T> {
   assertKnownVersion(json, where, versionMax);
-  const unknown: UnknownField[] = [];
+  const unknownFields: UnknownField[] = [];
   let document: unknown = json;
   for (let round = 1; ; round++) {
     const parsed = schema.safeParse(document, zodOptions());
-    if (parsed.success) return { value: parsed.data, unknown };
+    if (parsed.success) return { value: parsed.data, unknown: unknownFields };
     const unknownKeyIssues = parsed.error.issues.filter((issue) => issue.code === 'unrecognized_keys');
     if (unknownKeyIssues.length === 0 || round > ROUNDS_MAX) {
       const message = `${where} does not match its schema`;
@@ -48,7 +48,7 @@ export function readTolerantly<T>(
     // Works on a copy, because the caller may still need the original.
     if (round === 1) document = structuredClone(json);
     for (const { path, keys } of unknownKeyIssues) {
-      unknown.push(...keys.map((key) => removeField(document, [...path, key])));
+      unknownFields.push(...keys.map((key) => removeField(document, [...path, key])));
     }
   }
 }
@@ -97,6 +97,7 @@ function findParent(target: unknown, path: readonly PropertyKey[], versions: Rec
     if (!isObject(parent) || !isObject(changed) || !isObject(before)) return undefined;
     const isList = Array.isArray(parent);
     [parent, changed, before] = [childOf(parent, key), childOf(changed, key), childOf(before, key)];
+    // List entries have no identity. If the entry at this index has changed, it may be a different one.
     if (isList && !isDeepStrictEqual(changed, before)) return undefined;
   }
   return parent;

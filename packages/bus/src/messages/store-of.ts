@@ -14,8 +14,8 @@ export function storeOf(
   },
 ): ClusterSpec['store'] {
   if (destination === undefined) return store;
-  const match = destinations.find((candidate) => candidate.name === destination);
-  if (match !== undefined) return match.store;
+  const found = destinations.find((candidate) => candidate.name === destination);
+  if (found !== undefined) return found.store;
   const choices =
     destinations.length === 0
       ? 'it has no copy destinations'

@@ -7,22 +7,23 @@ const NAME = 'nats-server';
 /** Install locations of Debian and other packages, which are often missing from a user's PATH. */
 const SYSTEM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/opt/homebrew/bin'];
 
-/**
- * Finds the `nats-server` binary. It tries `$ETCD_OPS_NATS_SERVER`, then PATH, and then the downloaded tools in `$ETCD_OPS_TOOLS_DIR`.
- * @throws EtcdOpsError BINARY_MISSING
- */
+/** Finds the `nats-server` binary. It tries `$ETCD_OPS_NATS_SERVER`, then PATH, and then the downloaded tools in `$ETCD_OPS_TOOLS_DIR`. */
 export async function findNatsServer(env: NodeJS.ProcessEnv = processEnv()): Promise<string> {
   const configured = env['ETCD_OPS_NATS_SERVER'];
   if (configured !== undefined && configured !== '') {
     if (isExecutable(configured)) return configured;
-    throw missing(`ETCD_OPS_NATS_SERVER is set to ${configured}, which is not an executable file`);
+    throw binaryMissing(`ETCD_OPS_NATS_SERVER is set to ${configured}, which is not an executable file`);
   }
-  const path = (env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
-  for (const directory of [...path, ...SYSTEM_DIRECTORIES, ...(await toolDirectories(env['ETCD_OPS_TOOLS_DIR']))]) {
+  const pathDirectories = (env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
+  for (const directory of [
+    ...pathDirectories,
+    ...SYSTEM_DIRECTORIES,
+    ...(await toolDirectories(env['ETCD_OPS_TOOLS_DIR'])),
+  ]) {
     const candidate = join(directory, NAME);
     if (isExecutable(candidate)) return candidate;
   }
-  throw missing('There is no nats-server on PATH');
+  throw binaryMissing('There is no nats-server on PATH');
 }
 
 /**
@@ -37,7 +38,7 @@ async function toolDirectories(tools: string | undefined): Promise<string[]> {
   return [join(tools, 'servers'), ...newestFirst.map((suite) => join(root, suite, 'usr', 'sbin'))];
 }
 
-function missing(message: string): EtcdOpsError {
+function binaryMissing(message: string): EtcdOpsError {
   return new EtcdOpsError('BINARY_MISSING', {
     message,
     facts: { program: 'nats-server' },

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { processStart as coreProcessStart, UNKNOWN_START } from '@etcd-ops/core';
 
-const run = promisify(execFile);
+const execFileAsync = promisify(execFile);
 
 /**
  * Returns the start time of a process, or undefined if there is no such process. Pids are reused, but a pid and its start time together
@@ -11,6 +11,7 @@ const run = promisify(execFile);
  */
 export async function processStart(pid: number): Promise<string | undefined> {
   const stat = await readOrUndefined(`/proc/${pid}/stat`);
+  // Without /proc, ask `ps`. A process that exists but cannot be inspected gets the placeholder `UNKNOWN_START`.
   if (stat === undefined) return (await psField(pid, 'lstart=')) ?? (isOpaque(pid) ? UNKNOWN_START : undefined);
   // The name in parentheses may contain blanks and parentheses, so fields are counted from the last closing one.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -43,9 +44,10 @@ async function readOrUndefined(path: string): Promise<string | undefined> {
 
 /** Reads a field of a process with `ps`, on systems without /proc. */
 async function psField(pid: number, field: string): Promise<string | undefined> {
+  // On Linux, a missing entry in /proc is conclusive.
   if (process.platform === 'linux') return undefined;
   try {
-    const { stdout } = await run('ps', ['-o', field, '-p', String(pid)]);
+    const { stdout } = await execFileAsync('ps', ['-o', field, '-p', String(pid)]);
     return stdout.trim() === '' ? undefined : stdout.trim();
   } catch {
     return undefined;

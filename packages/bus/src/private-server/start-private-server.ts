@@ -74,6 +74,7 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
     // mkdir does not change the mode of an existing directory.
     await chmod(paths.nats, 0o700);
     await stopOrphan(paths);
+    // Remove the ports files of earlier servers, so that `whenListening` finds only the new one.
     await rm(paths.run, { recursive: true, force: true });
     await mkdir(paths.run, { mode: 0o700 });
     const token = randomBytes(32).toString('hex');
@@ -198,13 +199,13 @@ async function stopOrphan(paths: Paths): Promise<void> {
   const pid = await orphanPid(paths);
   if (pid === undefined) return;
   process.kill(pid, 'SIGTERM');
-  const deadline = performance.now() + STOP_TIMEOUT_MS;
-  let killed = false;
+  const killAtMs = performance.now() + STOP_TIMEOUT_MS;
+  let sentSigkill = false;
   while ((await orphanPid(paths)) !== undefined) {
-    if (performance.now() > deadline && !killed) {
+    if (performance.now() > killAtMs && !sentSigkill) {
       process.kill(pid, 'SIGKILL');
-      killed = true;
-    } else if (performance.now() > deadline + STOP_TIMEOUT_MS) {
+      sentSigkill = true;
+    } else if (performance.now() > killAtMs + STOP_TIMEOUT_MS) {
       throw new EtcdOpsError('STATE_DIR_LOCKED', { message: `nats-server ${pid} uses ${paths.nats} and did not stop` });
     }
     await delay(POLL_MS);
@@ -228,6 +229,7 @@ async function readPid(path: string): Promise<number | undefined> {
   return Number.isSafeInteger(pid) && pid > 1 ? pid : undefined;
 }
 
+/** Waits until the server has written its ports file. `pollUntil` also ends at `'ended'`, when the server has exited. */
 async function whenListening(paths: Paths, child: GuardedChild): Promise<{ url: string; pid: number }> {
   const probe = async () => (child.running ? await readPorts(paths.run) : 'ended');
   const listening = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: START_TIMEOUT_MS });
@@ -250,6 +252,7 @@ async function readPorts(run: string): Promise<{ url: string; pid: number } | un
   return undefined;
 }
 
+/** Replaces a file atomically with one that only its owner can read. */
 async function writePrivately(path: string, text: string): Promise<void> {
   const temporary = `${path}.part`;
   await rm(temporary, { force: true });
@@ -268,7 +271,8 @@ interface ServerParts {
 
 function createServerHandle({ url, token, pid, child, lock, paths }: ServerParts): PrivateServer {
   let stopping: Promise<void> | undefined;
-  const end = async () => {
+  const shutDown = async () => {
+    // `terminate` returns false if the process is still running after the timeout.
     if (!(await child.terminate(STOP_TIMEOUT_MS))) {
       // Kill nats-server itself before its wrapper script. The script only forwards signals, and cannot forward SIGKILL.
       if ((await orphanPid(paths)) === pid) process.kill(pid, 'SIGKILL');
@@ -277,7 +281,7 @@ function createServerHandle({ url, token, pid, child, lock, paths }: ServerParts
     await rm(paths.connection, { force: true });
     await lock.release();
   };
-  const stop = () => (stopping ??= end());
+  const stop = () => (stopping ??= shutDown());
   const noteStopping = () => utimes(paths.connection, new Date(), new Date()).catch(() => undefined);
   return { url, token, pid, exited: child.exited, noteStopping, stop, [Symbol.asyncDispose]: stop };
 }

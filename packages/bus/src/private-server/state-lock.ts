@@ -22,10 +22,11 @@ const TRIES_MAX = 10;
  */
 export async function lockStateDir(stateDir: string): Promise<StateLock> {
   await using locks = new AsyncDisposableStack();
-  if (isLockedByKernel(locks.adopt(openSync(stateDir, 'r'), closeSync))) {
+  // The flock lasts as long as this descriptor is open. `locks` closes it on failure, and `move` hands it to the caller on success.
+  if (isFlockedByAnother(locks.adopt(openSync(stateDir, 'r'), closeSync))) {
     // If a lock file names the holder, this call throws an error with its pid.
     await highestStaleLock(stateDir);
-    throw locked(stateDir, 'another process, which is still starting or runs in another container');
+    throw lockedError(stateDir, 'another process, which is still starting or runs in another container');
   }
   locks.adopt(await createLockFile(stateDir), (lock) => lock.release());
   const acquired = locks.move();
@@ -37,7 +38,7 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
  * Node has no such call, so the program flock(1) is run. The lock belongs to the open file, so this process keeps it after flock(1) exits.
  * If that program is not installed, only the lock file protects the directory.
  */
-function isLockedByKernel(descriptor: number): boolean {
+function isFlockedByAnother(descriptor: number): boolean {
   const { status, stderr } = spawnSync('flock', ['-n', '3'], {
     stdio: ['ignore', 'ignore', 'pipe', descriptor],
     env: { PATH: '/usr/bin:/bin' },
@@ -70,7 +71,7 @@ async function createLockFile(stateDir: string): Promise<StateLock> {
     for (const number of otherNumbers) await rm(lockPath(stateDir, number), { force: true });
     return { release: () => rm(lockPath(stateDir, ownNumber), { force: true }) };
   }
-  throw locked(stateDir, 'other processes that are starting');
+  throw lockedError(stateDir, 'other processes that are starting');
 }
 
 /**
@@ -82,12 +83,13 @@ async function highestStaleLock(stateDir: string): Promise<number> {
   for (const number of numbers) {
     const holder = await readHolder(lockPath(stateDir, number));
     if (holder !== undefined && (await mayBeRunning(holder))) {
-      throw locked(stateDir, `process ${holder.pid}`);
+      throw lockedError(stateDir, `process ${holder.pid}`);
     }
   }
   return Math.max(0, ...numbers);
 }
 
+/** Returns whether a lock's holder may still be running. If either start time is unknown, a matching pid is enough. */
 async function mayBeRunning({ pid, start }: z.infer<typeof holderSchema>): Promise<boolean> {
   const currentStart = await processStart(pid);
   return currentStart !== undefined && (currentStart === start || [currentStart, start].includes(UNKNOWN_START));
@@ -98,7 +100,7 @@ async function lockNumbers(stateDir: string): Promise<number[]> {
   return names.flatMap((name) => LOCK_NAME.exec(name)?.[1] ?? []).map(Number);
 }
 
-/** Creates a lock file atomically, so that a partly written lock is never read. */
+/** Creates a lock file atomically, so that a partly written lock is never read. Returns false if the file already exists. */
 async function createExclusively(stateDir: string, number: number, content: string): Promise<boolean> {
   const temporary = join(stateDir, `.daemon.lock.${randomUUID()}`);
   await writeFile(temporary, content, { mode: 0o600, flag: 'wx' });
@@ -122,7 +124,7 @@ function lockPath(stateDir: string, number: number): string {
   return join(stateDir, `daemon.lock.${number}`);
 }
 
-function locked(stateDir: string, holder: string): EtcdOpsError {
+function lockedError(stateDir: string, holder: string): EtcdOpsError {
   return new EtcdOpsError('STATE_DIR_LOCKED', {
     message: `${stateDir} is in use by ${holder}`,
     facts: { path: stateDir },

@@ -40,14 +40,16 @@ function renderSharing(account: Account): string[] {
   ];
 }
 
+/** The subjects that each account imports from the other, by the kind of import. */
 const IMPORTS: Readonly<Record<Account, Record<string, readonly string[]>>> = {
   CORE: { stream: SHOWN_IN_CORE, service: SERVED_TO_CORE },
   OPS: { stream: SHOWN_IN_OPS },
 };
 
-function renderBlock(name: string, importer: Account, line: (kind: string, subject: string) => string): string[] {
+/** Renders an `exports` or `imports` block, with one line for each subject that `importer` imports. */
+function renderBlock(name: string, importer: Account, renderLine: (kind: string, subject: string) => string): string[] {
   const lines = Object.entries(IMPORTS[importer]).flatMap(([kind, subjects]) =>
-    subjects.map((subject) => line(kind, subject)),
+    subjects.map((subject) => renderLine(kind, subject)),
   );
   return [`${name}: [`, ...indent(1, lines), ']'];
 }

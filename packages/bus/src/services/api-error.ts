@@ -22,10 +22,7 @@ export function statusOf(body: ApiErrorBody): number {
   return ERROR_CODES[code].retriable ? 503 : 500;
 }
 
-/**
- * Builds the body of an error reply. Only the messages of our own errors are sent, because the text of any other error might contain a
- * secret.
- */
+/** Builds the body of an error reply. Only our own errors' messages are sent, because any other text might contain a secret. */
 export function errorBody(thrown: unknown): ApiErrorBody {
   const error = onThisMachine(firstFailure(thrown));
   if (isEtcdOpsError(error)) {

@@ -29,7 +29,6 @@ export interface AwaitJobOptions {
 /**
  * Polls a job until it has finished, also through a short outage of NATS.
  * @returns the raw summary of the job.
- * @throws EtcdOpsError the failure of the work, BUS_*, CANCELLED.
  */
 export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): Promise<object> {
   return await followJob(() => callApi(bus, 'job', { id }, { answer: jobAnswerSchema }), options);
@@ -41,9 +40,10 @@ export async function followJob(
   options: AwaitJobOptions,
   clock: Clock = systemClock,
 ): Promise<object> {
-  let storeReachableMs = monotonicMs(clock);
+  let lastStoreReachableMs = monotonicMs(clock);
   for (let lastAnswerMs = monotonicMs(clock); ;) {
     const job = await readJob().catch((error: unknown) => {
+      // A temporary failure skips this poll, unless the services have been unreachable for too long.
       if (isEtcdOpsError(error) && error.retriable && monotonicMs(clock) - lastAnswerMs < stretched(SILENT_MS_MAX)) {
         return undefined;
       }
@@ -52,8 +52,8 @@ export async function followJob(
     if (job !== undefined) lastAnswerMs = monotonicMs(clock);
     if (job?.state === 'done') return job.summary ?? {};
     if (job?.state === 'failed' || job?.state === 'unknown') throw toJobError(job);
-    if (job?.waitingFor?.reason !== 'store') storeReachableMs = monotonicMs(clock);
-    else if (monotonicMs(clock) - storeReachableMs > OUTAGE_MS_MAX) {
+    if (job?.waitingFor?.reason !== 'store') lastStoreReachableMs = monotonicMs(clock);
+    else if (monotonicMs(clock) - lastStoreReachableMs > OUTAGE_MS_MAX) {
       throw toJobError(job, `is still queued as job ${job.id}`);
     }
     if (job?.failure !== undefined) options.onFailure?.(job.failure);

@@ -50,6 +50,7 @@ async function callOnce<Answer>(
 ): Promise<Answer> {
   const subject = apiSubject(endpoint);
   const requestHeaders = headers();
+  // This header asks for a reply without the extra formatting for people.
   requestHeaders.set(PLAIN_HEADER, '1');
   let message: Msg;
   try {
@@ -76,6 +77,7 @@ async function callOnce<Answer>(
 /** Returns whether the error means that no service is subscribed to the endpoint, as opposed to a timeout. */
 export function isNotServed(error: unknown): boolean {
   if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) return false;
+  // `switchedOff` means that the service runs, but has disabled this endpoint.
   if (error.facts['switchedOff'] !== undefined) return true;
   return error.cause instanceof NatsError && error.cause.code === ErrorCode.NoResponders;
 }

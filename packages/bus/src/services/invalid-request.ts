@@ -9,14 +9,14 @@ const SUGGESTIONS_MAX = 5;
 /** Describes what is wrong with a request and what to write instead. */
 export function invalidRequest(
   error: z.ZodError,
-  { name, request }: { name: string; request: z.ZodType },
+  { name, request: requestSchema }: { name: string; request: z.ZodType },
 ): ApiErrorBody {
   const issues = error.issues
     .slice(0, ISSUES_MAX)
     .map((issue) => ({ path: issue.path.join('.'), message: issue.message }));
   // An issue with the whole request has an empty path, which would leave two spaces after the colon.
   const firstIssue = issues[0] === undefined ? '' : `: ${issues[0].path} ${issues[0].message}`.replace(':  ', ': ');
-  const knownFields = request instanceof z.ZodObject ? Object.keys(request.shape) : [];
+  const knownFields = requestSchema instanceof z.ZodObject ? Object.keys(requestSchema.shape) : [];
   const unknownFields = error.issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys : [],
   );
@@ -24,6 +24,7 @@ export function invalidRequest(
   const remedy =
     [
       ...suggestions.map((field) => `Did you mean ${field}?`),
+      // List all fields if some unknown field has no suggestion.
       ...(suggestions.length < unknownFields.length
         ? [`The fields of ${apiSubject(name)} are: ${knownFields.join(', ') || 'none'}.`]
         : []),

@@ -17,14 +17,15 @@ export interface PageOptions<Page extends AnyPage> {
 }
 
 interface AnyPage {
+  /** The full subject on which the next page is requested. */
   next?: string;
+  /** Set on a page that has no content and only reports progress. */
   progress?: { phase: string; bytesDone: number; bytesTotal: number };
 }
 
 /**
  * Sends a request to `etcdops.<endpoint>` and yields the pages of the reply. The restore service keeps the remaining pages available for a
  * minute.
- * @throws EtcdOpsError as `callApi` does.
  */
 export async function* readPages<Page extends AnyPage>(
   bus: Bus,
@@ -39,6 +40,7 @@ export async function* readPages<Page extends AnyPage>(
     if (progress === undefined) yield page;
     else onProgress?.(progress.phase, progress.bytesDone, progress.bytesTotal, progress);
     if (next === undefined) return;
+    // `callApi` adds the prefix `etcdops.` again.
     page = await requestNextPage(bus, next.slice(apiSubject('').length), answer);
   }
 }
@@ -49,12 +51,12 @@ async function requestNextPage<Page>(bus: Bus, endpoint: string, answer: z.ZodTy
       return await callApi(bus, endpoint, {}, { answer });
     } catch (error) {
       if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
-      if (attempt === ATTEMPTS_MAX) throw readerGone(error);
+      if (attempt === ATTEMPTS_MAX) throw restorerGoneError(error);
     }
   }
 }
 
-function readerGone(cause: unknown): EtcdOpsError {
+function restorerGoneError(cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: {
       en: 'The restorer service that was reading the backups has stopped responding',
@@ -68,10 +70,7 @@ function readerGone(cause: unknown): EtcdOpsError {
   });
 }
 
-/**
- * Joins the parts of entries whose values were larger than a NATS message. The base64 parts can be concatenated, because only the last part
- * has padding.
- */
+/** Joins entries that were split to fit into NATS messages. The base64 parts can be concatenated, because only the last has padding. */
 export async function* joinEntries<Entry extends { continues?: true }>(
   entries: AsyncIterable<Entry>,
   ...fields: readonly (keyof Entry & string)[]
@@ -84,6 +83,7 @@ export async function* joinEntries<Entry extends { continues?: true }>(
   }
 }
 
+/** Returns `unfinished` with the text of `part` appended to each of the named fields. */
 function appendFields<Entry extends object>(
   unfinished: Entry,
   part: Entry,

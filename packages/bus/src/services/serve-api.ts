@@ -53,10 +53,7 @@ export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   timeoutMs?: number;
   /** Returns a timeout for this request, if it needs a different timeout than the endpoint's. */
   timeoutOf?(request: Request): number | undefined;
-  /**
-   * A separate concurrency limit for an endpoint whose requests may wait a long time. Requests to such an endpoint do not count against the
-   * service's limit.
-   */
+  /** A separate concurrency limit for an endpoint whose requests may wait long. They do not count against the service's limit. */
   concurrentMax?: number;
 }
 
@@ -105,11 +102,11 @@ export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<Serv
   } catch (error) {
     throw toBusError(error, `Serving ${name}`);
   }
-  const shared = { running: 0, concurrentMax: options.concurrentMax ?? CONCURRENT_MAX };
+  const sharedLimits = { running: 0, concurrentMax: options.concurrentMax ?? CONCURRENT_MAX };
   const group = service.addGroup(API_NAME);
   for (const endpoint of endpoints) {
     const { concurrentMax } = endpoint;
-    const limits = concurrentMax === undefined ? shared : { running: 0, concurrentMax };
+    const limits = concurrentMax === undefined ? sharedLimits : { running: 0, concurrentMax };
     group.addEndpoint(endpoint.name, {
       subject: endpoint.subject ?? endpoint.name,
       handler: (error, message) => {
@@ -146,11 +143,12 @@ interface AnswerOptions extends ServeApiOptions {
   signal: AbortSignal;
 }
 
+/** Validates a request, runs its handler, formats the answer or the error, and replies. It also counts the running requests. */
 async function answerRequest(endpoint: ApiEndpoint, message: ServiceMsg, options: AnswerOptions): Promise<void> {
   const { limits, service } = options;
   const startMs = performance.now();
   limits.running++;
-  let body: unknown;
+  let answer: unknown;
   let errorReply: ApiErrorBody | undefined;
   let thrownFailure: Failure | undefined;
   const replyHeaders = headers();
@@ -158,12 +156,12 @@ async function answerRequest(endpoint: ApiEndpoint, message: ServiceMsg, options
   let isValid = false;
   const isTooMany = limits.running > limits.concurrentMax;
   try {
-    if (isTooMany) throw tooMany(limits.concurrentMax);
+    if (isTooMany) throw tooManyError(limits.concurrentMax);
     const received = { subject: message.subject, body: parseBody(message), isPlain };
     const request = endpoint.request.safeParse(received.body);
     if (request.success) {
       isValid = true;
-      body = endpoint.answer.parse(await withDeadline(endpoint, request.data, received, options));
+      answer = endpoint.answer.parse(await runHandlerWithTimeout(endpoint, request.data, received, options));
     } else errorReply = invalidRequest(request.error, endpoint);
   } catch (caught) {
     const error = firstFailure(caught);
@@ -172,13 +170,15 @@ async function answerRequest(endpoint: ApiEndpoint, message: ServiceMsg, options
     if (thrownFailure.facts !== undefined) replyHeaders.set(FACTS_HEADER, JSON.stringify(thrownFailure.facts));
     options.onError?.(endpoint.name, error);
   }
+  // An error before the request was found valid means that it is not JSON or does not match the schema.
   if (errorReply !== undefined && !isValid && !isTooMany) {
     await endpoint
       .onInvalid?.(message.string(), errorReply.error)
       .catch((error: unknown) => options.onError?.(endpoint.name, error));
   }
-  const reply = (errorReply ?? body) as Record<string, unknown>;
+  const reply = (errorReply ?? answer) as Record<string, unknown>;
   const answered = { endpoint, text: message.string(), elapsedMs: performance.now() - startMs, failure: thrownFailure };
+  // `word` formats the reply for a human reader.
   const format = isPlain || isTooMany ? undefined : options.word;
   const formatted = await format?.(reply, answered).catch((error: unknown) => {
     options.onError?.(endpoint.name, error);
@@ -221,7 +221,7 @@ function respond(
   }
 }
 
-async function withDeadline(
+async function runHandlerWithTimeout(
   endpoint: ApiEndpoint,
   request: unknown,
   received: ReceivedRequest,
@@ -231,7 +231,7 @@ async function withDeadline(
   const deadline = responseTimeout(timeoutMs);
   const signal = AbortSignal.any([options.signal, deadline]);
   const { promise: timedOut, reject } = Promise.withResolvers<never>();
-  const onAbort = () => reject(tooLate(endpoint.name, stretched(timeoutMs)));
+  const onAbort = () => reject(timeoutError(endpoint.name, stretched(timeoutMs)));
   deadline.addEventListener('abort', onAbort, { once: true });
   try {
     // Turns a synchronous exception of the handler into a rejection.
@@ -256,14 +256,14 @@ function parseBody(message: ServiceMsg): unknown {
   });
 }
 
-function tooMany(concurrentMax: number): EtcdOpsError {
+function tooManyError(concurrentMax: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: `The request was refused, because the service cannot handle more than ${concurrentMax} requests at the same time`,
     remedy: { en: 'Try again shortly.', zh: '请稍后再试。' },
   });
 }
 
-function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
+function timeoutError(endpoint: string, timeoutMs: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: `${endpoint} was not answered within ${timeoutMs} ms`,
     remedy: {

@@ -32,12 +32,13 @@ export interface DamagedBytes {
 
 /** Yields the messages of a block, and the damaged ranges between them. */
 export function* readMessageBlock(block: Buffer, source: BlockSource): Generator<StoredEvent | DamagedBytes> {
-  const key = createHash('sha256').update(`${source.stream}-${source.index}`).digest();
+  const checksumKey = createHash('sha256').update(`${source.stream}-${source.index}`).digest();
   let damagedFrom: number | undefined;
   for (let offset = 0; offset < block.length;) {
-    const record = readRecord(block.subarray(offset), key);
+    const record = readRecord(block.subarray(offset), checksumKey);
     if (record === undefined) {
       damagedFrom ??= offset;
+      // Search for the subject of the next record. The `+ 1` skips the subject of the damaged record itself.
       const subjectOffset = block.indexOf(source.subject, offset + HEAD_BYTES + 1);
       offset = subjectOffset === -1 ? block.length : subjectOffset - HEAD_BYTES;
       continue;
@@ -51,7 +52,7 @@ export function* readMessageBlock(block: Buffer, source: BlockSource): Generator
 }
 
 /** Reads the record at the start of `bytes`, or returns undefined if it is damaged. */
-function readRecord(bytes: Buffer, key: Buffer): { length: number; message?: StoredEvent } | undefined {
+function readRecord(bytes: Buffer, checksumKey: Buffer): { length: number; message?: StoredEvent } | undefined {
   if (bytes.length < HEAD_BYTES + CHECKSUM_BYTES) return undefined;
   const hasHeaders = bytes.readUInt32LE(0) >= HAS_HEADERS;
   const length = bytes.readUInt32LE(0) % HAS_HEADERS;
@@ -59,8 +60,9 @@ function readRecord(bytes: Buffer, key: Buffer): { length: number; message?: Sto
   const [contentStart, contentEnd] = [subjectEnd + (hasHeaders ? 4 : 0), length - CHECKSUM_BYTES];
   if (length > bytes.length || contentStart > contentEnd) return undefined;
   const content = bytes.subarray(contentStart, contentEnd);
+  // The checksum covers the sequence and the time (bytes 4 to 19), the subject, and the content.
   const hashed = Buffer.concat([bytes.subarray(4, 20), bytes.subarray(HEAD_BYTES, subjectEnd), content]);
-  if (!highwayHash64(key, hashed).equals(bytes.subarray(contentEnd, length))) return undefined;
+  if (!highwayHash64(checksumKey, hashed).equals(bytes.subarray(contentEnd, length))) return undefined;
   const sequence = bytes.readBigUInt64LE(4);
   if (sequence >= FIRST_MARKED_SEQUENCE) return { length };
   // The checksum does not cover the length of the headers, so that length is checked against the empty line that ends them.

@@ -41,7 +41,7 @@ async function* readCluster(folder: string, cluster: string): ReturnType<typeof 
     }
     const { sequence } = message;
     if (expectedSequence !== undefined && sequence > expectedSequence) {
-      yield damaged({
+      yield damagedError({
         en: `Messages ${expectedSequence} to ${sequence - 1} are missing from ${folder}`,
         zh: `${folder} 中缺少消息 ${expectedSequence} 至 ${sequence - 1}`,
       });
@@ -50,9 +50,10 @@ async function* readCluster(folder: string, cluster: string): ReturnType<typeof 
     if (sequence !== expectedSequence) assembler = new EventAssembler();
     const { event, skipped } = assembler.push(message);
     const alarming = skipped.find(isAlarming);
+    // After an unreadable message, the unknown sequence makes the next message start a new assembler.
     expectedSequence = alarming === undefined ? sequence + 1 : undefined;
     if (alarming !== undefined) {
-      yield damaged({
+      yield damagedError({
         en: `Message ${sequence} in ${folder} cannot be read (${alarming.reason})`,
         zh: `无法读取 ${folder} 中的消息 ${sequence}（${alarming.reason}）`,
       });
@@ -67,7 +68,7 @@ async function* readMessages(folder: string, cluster: string): AsyncGenerator<St
   const source = { stream: eventsStream(cluster), subject: eventsSubject(cluster) };
   for (const index of indexes.map(Number).toSorted((left, right) => left - right)) {
     const path = join(folder, `${index}.blk`);
-    const block = await readFile(path).catch((error: unknown) => unreadable(path, error));
+    const block = await readFile(path).catch((error: unknown) => unreadableError(path, error));
     if (block instanceof EtcdOpsError) {
       yield block;
       continue;
@@ -75,7 +76,7 @@ async function* readMessages(folder: string, cluster: string): AsyncGenerator<St
     for (const part of readMessageBlock(block, { ...source, index })) {
       yield 'sequence' in part
         ? part
-        : damaged({
+        : damagedError({
             en: `Bytes ${part.from} to ${part.to} of ${path} are damaged or incomplete`,
             zh: `${path} 的第 ${part.from} 至 ${part.to} 字节已损坏或不完整`,
           });
@@ -92,15 +93,15 @@ async function listFolder(
     const parsed = (await readdir(folder)).flatMap((name) => parse(name) ?? []);
     if (parsed.length > 0) return parsed;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unreadable(folder, error);
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unreadableError(folder, error);
   }
-  return damaged({
+  return damagedError({
     en: `The files of captured changes are missing from ${folder}`,
     zh: `${folder} 中缺少已捕获变更的文件`,
   });
 }
 
-function damaged(message: { en: string; zh: string }): EtcdOpsError {
+function damagedError(message: { en: string; zh: string }): EtcdOpsError {
   return new EtcdOpsError('OBJECT_DAMAGED', {
     message,
     remedy: {
@@ -110,7 +111,7 @@ function damaged(message: { en: string; zh: string }): EtcdOpsError {
   });
 }
 
-function unreadable(path: string, error: unknown): EtcdOpsError {
+function unreadableError(path: string, error: unknown): EtcdOpsError {
   const reason = (error as NodeJS.ErrnoException).code ?? describeError(error);
   return new EtcdOpsError('DISK_FAILED', {
     message: { en: `${path} cannot be read (${reason})`, zh: `无法读取 ${path}（${reason}）` },

@@ -24,15 +24,9 @@ export interface WaitOptions {
 
 /** The interval at which a waiting task is checked. A wait that is shorter than this is neither recorded nor logged. */
 const POLL_MS = 1_000;
-/**
- * While a task waits, its worker refreshes the task's record at this interval. A record that is older than this means that the worker has
- * died.
- */
+/** A worker refreshes the record of a waiting task at this interval. An older record means that the worker has died. */
 export const WAIT_RECORD_MS = 30_000;
-/**
- * How long a user's request may wait for an unreachable store. The limit ensures that the request does not take effect long after the user
- * has given up.
- */
+/** How long a user's request may wait for an unreachable store. It must not take effect long after the user has given up. */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 /**
  * How often a worker checks whether it can hand a waiting task to another worker. The interval grows each time the queue redelivers the
@@ -57,8 +51,9 @@ export async function awaitSlot(
   const granted = new AbortController();
   void claim.granted.then(() => granted.abort());
   const signal = AbortSignal.any([granted.signal, stop, cancel]);
+  // What was last recorded about the wait. `sinceMs` is wall-clock time, and `atMs` is the monotonic time of the write.
   let recorded: { reason: string; isFault: boolean; sinceMs: number; atMs: number } | undefined;
-  let offeredMs = monotonicMs();
+  let lastOfferMs = monotonicMs();
   try {
     for (;;) {
       await delay(POLL_MS, undefined, { signal }).catch(() => {});
@@ -66,6 +61,7 @@ export async function awaitSlot(
       const { obstacle } = claim;
       // Stop waiting if the NATS connection broke. Another worker may have received the task by now, or NATS may have lost the task.
       if (stop.aborted || bus.disconnects !== disconnects) break;
+      // Without an obstacle, the slot is granted.
       if (obstacle === undefined) {
         if (recorded !== undefined) await records.endWaiting(task, now());
         return 'granted';
@@ -73,6 +69,7 @@ export async function awaitSlot(
       const { reason, message, failure } = obstacle;
       const isFault = failure !== undefined;
       if (reason !== recorded?.reason) onEvent({ type: 'waiting', task, reason, message });
+      // Write the record when the cause of the wait has changed, or when the record is due for a refresh.
       if (
         reason !== recorded?.reason ||
         isFault !== recorded.isFault ||
@@ -89,12 +86,14 @@ export async function awaitSlot(
       if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX) {
         return failure;
       }
+      // While an outage blocks the task (`failure`), it is offered to other workers only at the longest interval.
       const offerPauseMs =
         failure === undefined ? Math.min(delivery.deliveries * OFFER_MS.perDelivery, OFFER_MS.max) : OFFER_MS.max;
-      if (monotonicMs() - offeredMs < Math.max(offerPauseMs, slots.waiting * OFFER_MS.perWaiting)) continue;
-      offeredMs = monotonicMs();
+      if (monotonicMs() - lastOfferMs < Math.max(offerPauseMs, slots.waiting * OFFER_MS.perWaiting)) continue;
+      lastOfferMs = monotonicMs();
       if ((await isOtherWorkerPulling(bus, task).catch(() => false)) && !signal.aborted) break;
     }
+    // Hand the task back. A recorded wait has already counted this delivery as released.
     if (recorded === undefined) await records.countReleased(task, now());
     delivery.nak(0);
     return 'returned';
@@ -106,5 +105,6 @@ export async function awaitSlot(
 /** Checks whether another worker is waiting for tasks, by counting the open pull requests. Each worker has at most one. */
 async function isOtherWorkerPulling(bus: Bus, { kind, pool }: Task): Promise<boolean> {
   const jsm = await bus.jsm();
+  // One of the open pull requests is this worker's own.
   return (await jsm.consumers.info(TASKS_STREAM, taskDurable(kind, pool))).num_waiting > 1;
 }

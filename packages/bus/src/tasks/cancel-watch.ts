@@ -32,6 +32,7 @@ export class CancelWatch implements Disposable {
   constructor(bus: Bus, task: Task) {
     this.#bus = bus;
     this.#task = task;
+    // Only a task that a user has requested can be cancelled. Other tasks get no timer, and are never polled.
     if (!isRequested(task)) return;
     this.#timer = setInterval(() => {
       if (bus.connected) this.poll().catch(() => {});

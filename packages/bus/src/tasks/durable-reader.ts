@@ -13,10 +13,7 @@ export interface ReaderOptions {
   ackWaitMs: number;
 }
 
-/**
- * Messages from a durable consumer that several processes share. Each message goes to one process, and is redelivered until it is
- * acknowledged.
- */
+/** Messages from a durable consumer that several processes share. Each goes to one process, and is redelivered until acknowledged. */
 export interface Batch {
   lines: { subject: string; sequence: number; text: string }[];
   /** Acknowledges all messages. If an acknowledgement is lost, the message is redelivered. */
@@ -57,8 +54,7 @@ export async function readBatch(
   options: ReaderOptions & { linesMax: number; waitMs: number; signal: AbortSignal },
 ): Promise<Batch> {
   const { stream, durable: consumer, linesMax, waitMs, signal } = options;
-  // Wait for a single message first, and then fetch any others that are ready. A pull request for a whole batch would wait until the batch
-  // is full.
+  // Wait for one message, and then fetch any others that are ready. A pull for a whole batch would wait until the batch is full.
   const first = await pull(bus, { stream, consumer, batch: 1, expiresMs: waitMs, signal });
   const rest =
     first.messages.length === 0 || linesMax === 1

@@ -20,16 +20,14 @@ export function failureOf(thrown: unknown): Failure {
       message: `${message}${cleanUpSuffix}`.slice(0, 4096),
       ...(Object.keys(facts).length === 0 ? {} : { facts }),
     };
+    // The general remedy of the code is not stored, because the reader can derive it from the code.
     return remedy === generalRemedy(code) ? failure : { ...failure, remedy: remedy.slice(0, 1024) };
   }
   const name = error instanceof Error ? error.name : typeof error;
   return { code: 'INTERNAL', message: `Unexpected ${name}${cleanUpSuffix}; the log of the worker has the details.` };
 }
 
-/**
- * Truncates long texts, and drops NaN and infinite numbers. JSON would encode those numbers as null, and the whole record would then be
- * unreadable.
- */
+/** Truncates long texts, and drops NaN and infinite numbers. JSON would encode them as null, which makes the record unreadable. */
 function sanitizeFacts(facts: FailureFacts): Record<string, string | number> {
   const sanitized: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(facts)) {

@@ -43,10 +43,7 @@ export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, Ta
    * minute. The default is 1 s.
    */
   backoffMs?: number | BackoffMs;
-  /**
-   * The queue redelivers a task if its worker sends no heartbeat for this long. The default is 30 s. This does not limit how long a handler
-   * may run.
-   */
+  /** The queue redelivers a task after this long without a heartbeat. The default is 30 s. A handler may run for longer. */
   ackWaitMs?: number;
   /** How long running tasks may continue after the stop signal. The default is 20 s. */
   drainTimeoutMs?: number;
@@ -59,7 +56,8 @@ export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, Ta
 const ATTEMPTS_MAX = 5;
 const BACKOFF_MS = 1_000;
 const BACKOFF_MS_MAX = 60_000;
-const PATIENCE_MS = 1_000;
+/** How long a task counts as recently started (see `intake`). */
+const RECENT_START_MS = 1_000;
 const ACK_WAIT_MS = 30_000;
 const DRAIN_TIMEOUT_MS = 20_000;
 /** Time for aborted handlers to clean up. */
@@ -90,15 +88,16 @@ class TaskLoop<K extends Task['kind']> {
   readonly #bus: Bus;
   readonly #options: RunTasksOptions<K>;
   readonly #signal: AbortSignal;
-  readonly #abort = new AbortController();
+  readonly #abortHandlers = new AbortController();
   readonly #runner: TaskRunner<K>;
   readonly #intake: TaskIntake;
   /** The waiting and running tasks, each with a promise that resolves when the task ends. */
   readonly #received = new Map<TaskDelivery, Promise<void>>();
   readonly #onEvent: (event: TaskEvent) => void;
+  /** The name of the checked consumer. Setting this to undefined makes the next pull check the consumer again. */
   #consumer: Promise<string> | undefined;
   /** When the consumer was last checked, and the connection's `disconnects` count at that time. */
-  #ensuredAt = { disconnects: -1, ms: 0 };
+  #lastConsumerCheck = { disconnects: -1, ms: 0 };
 
   constructor(bus: Bus, options: RunTasksOptions<K>) {
     this.#bus = bus;
@@ -106,7 +105,7 @@ class TaskLoop<K extends Task['kind']> {
     this.#signal = options.signal;
     this.#onEvent = options.onEvent ?? (() => {});
     const { backoffMs: backoff = BACKOFF_MS } = options;
-    this.#intake = new TaskIntake(options.intake ?? { tasks: options.concurrencyMax, patienceMs: PATIENCE_MS });
+    this.#intake = new TaskIntake(options.intake ?? { tasks: options.concurrencyMax, patienceMs: RECENT_START_MS });
     this.#runner = new TaskRunner(bus, {
       kind: options.kind,
       handler: options.handler,
@@ -118,7 +117,7 @@ class TaskLoop<K extends Task['kind']> {
       slots: new TaskSlots(options, systemClock),
       needs: options,
       stopSignal: options.signal,
-      abortSignal: this.#abort.signal,
+      abortSignal: this.#abortHandlers.signal,
       now: options.now ?? Date.now,
       onEvent: this.#onEvent,
     });
@@ -135,15 +134,13 @@ class TaskLoop<K extends Task['kind']> {
     try {
       // The loop ends only when the signal is aborted, or after a permanent error.
       await Promise.race([work, stopRequested.promise]);
-      await this.#stop(work);
+      await this.#drain(work);
     } finally {
       this.#signal.removeEventListener('abort', onAbort);
     }
   }
 
-  /**
-   * Creates the consumer. A permanent error stops the worker. The call is retried while the queue is unreachable or is electing its leader.
-   */
+  /** Creates the consumer, and retries while the queue is unreachable or is electing its leader. A permanent error stops the worker. */
   async #createFirstConsumer(): Promise<void> {
     while (!this.#signal.aborted) {
       const consumer = this.#ensureConsumer();
@@ -160,9 +157,10 @@ class TaskLoop<K extends Task['kind']> {
     }
   }
 
-  async #stop(work: Promise<unknown>): Promise<void> {
+  /** Lets the running tasks finish, aborts them after the drain timeout, and finally returns them to the queue. */
+  async #drain(work: Promise<unknown>): Promise<void> {
     if (await endsWithin(work, this.#options.drainTimeoutMs ?? DRAIN_TIMEOUT_MS)) return;
-    this.#abort.abort(this.#signal.reason);
+    this.#abortHandlers.abort(this.#signal.reason);
     if (await endsWithin(work, ABORT_GRACE_MS)) return;
     // The handlers of the remaining tasks have ignored the abort signal. Return those tasks to the queue anyway. Handlers are idempotent,
     // so another worker can safely start the tasks again.
@@ -199,6 +197,7 @@ class TaskLoop<K extends Task['kind']> {
     }
   }
 
+  /** Starts a task without awaiting it, and resolves when the worker may pull the next one. */
   async #handle(delivery: TaskDelivery): Promise<void> {
     if (this.#signal.aborted) return this.#runner.release(delivery);
     const endedOrWaiting = Promise.withResolvers<void>();
@@ -206,8 +205,7 @@ class TaskLoop<K extends Task['kind']> {
       this.#received.delete(delivery);
       endedOrWaiting.resolve();
     });
-    // A rejection of this task's promise can be ignored. It happens only while the NATS connection is closing, and the next pull then ends
-    // too.
+    // A rejection can be ignored. It happens only while the NATS connection is closing, and the next pull then ends too.
     this.#received.set(
       delivery,
       ended.catch(() => {}),
@@ -222,9 +220,9 @@ class TaskLoop<K extends Task['kind']> {
     // Check the consumer after each reconnect, and also periodically. A restarted server may have lost the newest messages of its queue,
     // and the loss may become visible only later.
     const isCheckDue =
-      disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > CONSUMER_CHECK_PERIOD_MS;
+      disconnects !== this.#lastConsumerCheck.disconnects || ms - this.#lastConsumerCheck.ms > CONSUMER_CHECK_PERIOD_MS;
     if (this.#consumer === undefined || isCheckDue) {
-      this.#ensuredAt = { disconnects, ms };
+      this.#lastConsumerCheck = { disconnects, ms };
       const { kind, pool = ANY_POOL, ackWaitMs = ACK_WAIT_MS } = this.#options;
       this.#consumer = ensureTaskConsumer(this.#bus, {
         kind,
@@ -246,7 +244,6 @@ export function growingPause(attempt: number, firstMs: number, maxMs = BACKOFF_M
   return backoffMs(attempt, { firstMs, maxMs }) * (0.8 + Math.random() * 0.4);
 }
 
-/** A pause that ends early when the signal is aborted. */
 async function pauseAfterError(signal: AbortSignal): Promise<void> {
   await delay(ERROR_PAUSE_MS, undefined, { signal }).catch(() => {});
 }

@@ -47,6 +47,7 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
     const existing = await consumerConfig(bus, durable);
     const filter = wanted.filter_subject;
     const unreachable = existing === undefined ? undefined : await findUnreachableTasks(bus, { durable, filter });
+    // The consumer has lost track of tasks, so it is recreated. Otherwise it is created or updated, unless a newer version set it up.
     if (unreachable !== undefined) {
       if (unreachable === 'unreadable') await purgeOrReport(bus, options);
       await jsm.consumers.delete(TASKS_STREAM, durable);

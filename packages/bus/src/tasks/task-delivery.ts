@@ -24,9 +24,9 @@ export class TaskDelivery {
     this.#message = message;
     // $JS.ACK.<stream>.<consumer>.<delivered>.<stream seq>...; newer servers put domain and account before the stream.
     const tokens = (message.reply ?? '').split('.');
-    const offset = tokens.length === 9 ? 4 : 6;
-    this.deliveries = Number(tokens[offset]);
-    this.sequence = Number(tokens[offset + 1]);
+    const deliveriesIndex = tokens.length === 9 ? 4 : 6;
+    this.deliveries = Number(tokens[deliveriesIndex]);
+    this.sequence = Number(tokens[deliveriesIndex + 1]);
   }
 
   get subject(): string {
@@ -43,7 +43,7 @@ export class TaskDelivery {
 
   /** Sends a heartbeat, which resets the redelivery timer. */
   working(): void {
-    if (!this.#settled) this.#answer('+WPI');
+    if (!this.#settled) this.#sendUnconfirmed('+WPI');
   }
 
   /** Hands the task back for redelivery after the delay. */
@@ -52,7 +52,7 @@ export class TaskDelivery {
     this.#settled = true;
     // The server parses whole nanoseconds only; with a fraction it would redeliver at once.
     const delay = Math.round(delayMs) * NANOS_PER_MS;
-    this.#answer(delay > 0 ? `-NAK ${JSON.stringify({ delay })}` : '-NAK');
+    this.#sendUnconfirmed(delay > 0 ? `-NAK ${JSON.stringify({ delay })}` : '-NAK');
   }
 
   /**
@@ -60,7 +60,7 @@ export class TaskDelivery {
    * does not recognise a termination that includes a reason.
    */
   async term(): Promise<void> {
-    await this.#settle('+TERM');
+    await this.#sendConfirmed('+TERM');
   }
 
   /**
@@ -68,10 +68,10 @@ export class TaskDelivery {
    * this subject can be queued only after that confirmation.
    */
   async ack(): Promise<void> {
-    await this.#settle('+ACK');
+    await this.#sendConfirmed('+ACK');
   }
 
-  async #settle(body: string): Promise<void> {
+  async #sendConfirmed(body: string): Promise<void> {
     this.#settled = true;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -84,7 +84,7 @@ export class TaskDelivery {
     }
   }
 
-  #answer(body: string): void {
+  #sendUnconfirmed(body: string): void {
     // Send nothing on a closed connection, where the call would throw. The task is then redelivered after its acknowledgement timeout.
     if (!this.#bus.nc.isClosed()) this.#message.respond(body);
   }

@@ -22,10 +22,10 @@ export function progressPublisher(bus: Bus, task: Task, now: () => number): (rep
   return (report) => {
     const atMs = monotonicMs();
     const samePhase = last?.report.phase === report.phase;
-    const finished = report.bytesTotal !== undefined && report.bytesDone >= report.bytesTotal;
-    if (last !== undefined && samePhase && !finished && atMs - last.atMs < INTERVAL_MS) return;
+    const isPhaseComplete = report.bytesTotal !== undefined && report.bytesDone >= report.bytesTotal;
+    if (last !== undefined && samePhase && !isPhaseComplete && atMs - last.atMs < INTERVAL_MS) return;
     const elapsedMs = last === undefined ? 0 : atMs - last.atMs;
-    const bytes = samePhase && last !== undefined ? report.bytesDone - last.report.bytesDone : 0;
+    const bytesSinceLast = samePhase && last !== undefined ? report.bytesDone - last.report.bytesDone : 0;
     last = { atMs, report };
     if (!bus.connected) return;
     const message: Progress = {
@@ -36,7 +36,9 @@ export function progressPublisher(bus: Bus, task: Task, now: () => number): (rep
       host: hostname(),
       at: new Date(now()).toISOString(),
       ...report,
-      ...(elapsedMs > 0 && bytes > 0 ? { bytesPerSecond: Math.round((bytes * 1000) / elapsedMs) } : {}),
+      ...(elapsedMs > 0 && bytesSinceLast > 0
+        ? { bytesPerSecond: Math.round((bytesSinceLast * 1000) / elapsedMs) }
+        : {}),
     };
     bus.nc.publish(subject, JSON.stringify(message));
   };

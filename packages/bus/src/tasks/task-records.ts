@@ -184,6 +184,7 @@ export function withoutWaiting(record: AttemptState | undefined): AttemptState {
 export function isAlreadyDone(task: Task, last: LastDone | undefined, nowMs: number): boolean {
   if (last === undefined) return false;
   if (last.ok && last.taskId === task.id) return true;
+  // A missing tick parses as NaN, which makes both comparisons false.
   const [tickMs, doneMs] = [Date.parse(task.tick ?? ''), Date.parse(last.tick ?? '')];
   return tickMs === doneMs || (tickMs < doneMs && doneMs <= nowMs);
 }
@@ -194,6 +195,7 @@ function lastDoneKeyOf(task: TaskAddress): string {
 
 /** Returns the tick to record. A later recorded tick is kept unless it is in the future, which means that the clock was set back. */
 function nextTick(before: string | undefined, { ok, tick, finishedAt }: LastDone): string | undefined {
+  // A failed or unscheduled task does not move the tick.
   if (!ok || tick === undefined) return before;
   const beforeMs = Date.parse(before ?? '');
   return beforeMs >= Date.parse(tick) && beforeMs <= Date.parse(finishedAt) ? before : tick;

@@ -111,7 +111,7 @@ export class TaskRunner<K extends Task['kind']> {
       if (isEtcdOpsError(task, 'BUS_VERSION_UNKNOWN') && delivery.deliveries < NEWER_DELIVERIES_MAX) {
         this.#options.onEvent({ type: 'newer', subject: delivery.subject, error: task });
         // This version of etcd-ops cannot decode the task, so do not count this delivery against the task's limit of attempts.
-        await this.#countReleased(delivery);
+        await this.#countUndecodedRelease(delivery);
         delivery.nak(NEWER_RETRY_MS);
       } else if (task instanceof EtcdOpsError) {
         await this.#deadLetter(delivery, delivery.text.slice(0, 4096), 0, failureOf(task));
@@ -136,8 +136,9 @@ export class TaskRunner<K extends Task['kind']> {
     if (needs.isForOthers?.(task) === true) return await this.#handOver(delivery, task);
     using claim = slots.claim(toSlotDemand(task, needs));
     if (claim.obstacle !== undefined) {
+      // Measuring the task may still grant the slot. `onWaiting` is called only if an obstacle remains after that.
       void claim.decided.then(() => claim.obstacle && onWaiting());
-      const waiting = {
+      const waitOptions = {
         bus: this.#bus,
         delivery,
         records: this.#records,
@@ -147,10 +148,11 @@ export class TaskRunner<K extends Task['kind']> {
         now,
         onEvent,
       };
-      const end = await awaitSlot(task, claim, waiting);
-      if (end === 'returned') return;
-      if (end === 'cancelled') return await this.#endCancelled(received, next.attempt);
-      if (end !== 'granted') return await this.#giveUp(delivery, task, next.attempt, end);
+      const waitResult = await awaitSlot(task, claim, waitOptions);
+      if (waitResult === 'returned') return;
+      if (waitResult === 'cancelled') return await this.#endCancelled(received, next.attempt);
+      // Any other result is the failure of a store that stayed unreachable for too long.
+      if (waitResult !== 'granted') return await this.#giveUp(delivery, task, next.attempt, waitResult);
       // Read the task's records again. While the task was waiting here, the queue may have delivered it a second time, and it may have run.
       next = await this.#prepare(received);
     }
@@ -171,7 +173,8 @@ export class TaskRunner<K extends Task['kind']> {
       this.#options.onEvent({ type: 'already-done', task });
       return undefined;
     }
-    // Count the attempt before it runs, so that a task that crashes its worker still uses up its attempts.
+    // Count the attempt before it runs, so that a task that crashes its worker still uses up its attempts. The deliveries give the count
+    // after a crash, and the record gives it if NATS has lost its count of deliveries.
     const attempt = Math.max(delivery.deliveries - (earlier?.released ?? 0), (earlier?.attempts ?? 0) + 1);
     const failure = earlier?.failure ?? vanished();
     const next = { attempt, earlier, before };
@@ -207,12 +210,15 @@ export class TaskRunner<K extends Task['kind']> {
     return corrected;
   }
 
+  /** Returns the result of an earlier attempt that was never reported, or `working` if some worker is still running the task. */
   async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
     // Ignore a failed search for an earlier result, because the handler will hit the same error and report it.
     const find = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
     const work = this.#unreported.of(task) ?? (await this.#unreported.search(task, find));
+    // After too many redeliveries, the other worker is assumed to be gone, and the task runs again.
     if (work === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? work : undefined;
     if (work === undefined || 'outcome' in work) return work;
+    // The `findUnreported` option returns only the outcome, so the times of that attempt are unknown.
     const nowMs = this.#options.now();
     return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, durationMs: 0, outcome: work };
   }
@@ -245,11 +251,12 @@ export class TaskRunner<K extends Task['kind']> {
     const { delivery, task, cancel } = received;
     const { attempt, earlier, before } = next;
     const { handler, abortSignal, now, onEvent } = this.#options;
+    // The task is about to run, so its record must no longer say that it is waiting.
     if (earlier?.waitingFor !== undefined) {
       await this.#withRetries(delivery, () => this.#recordAttempt(task, withoutWaiting(earlier)));
     }
     const lastDone = before?.value;
-    const [startedMs, timedFromMs] = [now(), monotonicMs()];
+    const [startedMs, startedMonotonicMs] = [now(), monotonicMs()];
     onEvent({ type: 'started', task, attempt });
     this.#unreported.remember(task, 'working');
     let outcome: TaskOutcome<K> | undefined;
@@ -272,20 +279,18 @@ export class TaskRunner<K extends Task['kind']> {
     } catch (thrown) {
       const error = firstFailure(thrown);
       this.#unreported.forget(task);
+      // Free the slot now, because settling the error may wait.
       claim[Symbol.dispose]();
       await this.#settleError(received, next, { error, outage: failureSchema.safeParse(claim.preempted.reason).data });
       return;
     }
-    const durationMs = Math.round(monotonicMs() - timedFromMs);
+    const durationMs = Math.round(monotonicMs() - startedMonotonicMs);
     const done = { attempt, startedMs, finishedMs: now(), durationMs, outcome };
     this.#unreported.remember(task, done);
     await this.#finish(received, done, next);
   }
 
-  /**
-   * Decides whether the error of a handler counts as a failed attempt. `outage` is set if the task was aborted because its store is
-   * unreachable.
-   */
+  /** Decides whether a handler's error counts as a failed attempt. `outage` is set if an unreachable store aborted the task. */
   async #settleError(
     received: Received<K>,
     { attempt, earlier, before }: NextAttempt,
@@ -306,6 +311,7 @@ export class TaskRunner<K extends Task['kind']> {
     if (isStopping || abortSignal.aborted || (await isHandledElsewhere())) await this.release(delivery, task, latest);
     else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
     else if (outage !== undefined || (await needs.confirmOutage?.(task, error)) === true) {
+      // An outage of the store is reported, but does not use up an attempt.
       onEvent({
         type: 'failed',
         task,
@@ -316,7 +322,7 @@ export class TaskRunner<K extends Task['kind']> {
       });
       await this.release(delivery, task, latest);
     } else if ((await needs.handsOver?.(task, error)) === true) await this.#handOver(delivery, task);
-    else await this.#fail(delivery, task, attempt, { earlier: latest, lastDone: before?.value, error });
+    else await this.#failAttempt(delivery, task, attempt, { earlier: latest, lastDone: before?.value, error });
   }
 
   /**
@@ -359,7 +365,8 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'done', task, attempt, durationMs, changed });
   }
 
-  async #fail(
+  /** Records a failed attempt, and then either schedules a retry or gives up. */
+  async #failAttempt(
     delivery: TaskDelivery,
     task: TaskOf<K>,
     attempt: number,
@@ -403,6 +410,7 @@ export class TaskRunner<K extends Task['kind']> {
     return at;
   }
 
+  /** Records a task's final failure in the history and as the last finished task, and moves the task to the dead letters. */
   async #giveUp(delivery: TaskDelivery, task: TaskOf<K>, attempts: number, failure: Failure): Promise<void> {
     const at = await this.#recordFailure(task, attempts, failure);
     await this.#records.recordLastDone(task, {
@@ -435,7 +443,8 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'dead', subject, attempts, failure: cause });
   }
 
-  async #countReleased({ text }: TaskDelivery): Promise<void> {
+  /** Records that a delivery was not an attempt. Only the task's address is read, so this works for a task that cannot be decoded. */
+  async #countUndecodedRelease({ text }: TaskDelivery): Promise<void> {
     const address = addressOfTask(text);
     if (address !== undefined) await this.#records.countReleased(address, this.#options.now()).catch(() => {});
   }
@@ -443,9 +452,10 @@ export class TaskRunner<K extends Task['kind']> {
   /** Hands a task back without counting an attempt. */
   async release(delivery: TaskDelivery, task?: TaskOf<K>, earlier?: AttemptState): Promise<void> {
     if (delivery.settled) return;
-    if (task === undefined) await this.#countReleased(delivery);
+    if (task === undefined) await this.#countUndecodedRelease(delivery);
     else {
       const { attempts = 0, failure } = earlier ?? {};
+      // Every delivery that was not an attempt counts as released, including this one.
       const released = Math.max(delivery.deliveries - attempts, (earlier?.released ?? 0) + 1);
       const record = { attempts, released, ...(failure === undefined ? {} : { failure }) };
       await this.#recordAttempt(task, record).catch(() => {});
@@ -475,7 +485,6 @@ export class TaskRunner<K extends Task['kind']> {
  * Retries a NATS operation as long as there is a connection. A NATS operation usually fails only because of a short leader election.
  * Returning the task to the queue instead of retrying would use up one of the task's attempts. If the connection is lost, the queue
  * redelivers the task to another worker.
- * @throws the last error
  */
 async function whileConnected<T>(
   bus: Bus,

@@ -20,12 +20,8 @@ import { availableMs, type IntakeOptions } from './task-intake.ts';
 //   task needs the slot.
 
 export interface SlotLimit {
-  /** Maximum number of concurrent tasks. */
   concurrencyMax: number;
-  /**
-   * How many of the `concurrencyMax` slots for running tasks are reserved, so that one cluster or one store cannot occupy them all. The
-   * default is 0.
-   */
+  /** How many of the slots are reserved, so that one cluster or one store cannot occupy them all. The default is 0. */
   reserved?: number;
 }
 
@@ -76,10 +72,7 @@ export interface SlotDemand {
   measure: () => Promise<TaskSize>;
 }
 
-/**
- * A task's request for a slot. The request waits in line until the task gets the slot. Disposing of the request removes it from the line,
- * or frees the slot.
- */
+/** A task's request for a slot, which waits in line until it is granted. Disposing of it leaves the line, or frees the slot. */
 export interface SlotClaim extends Disposable {
   readonly granted: Promise<void>;
   /** What the task is waiting for, or undefined once it has a slot. */
@@ -145,6 +138,7 @@ const PREEMPT_GRACE_MS = 2_000;
 export class TaskSlots {
   readonly #options: SlotOptions;
   readonly #clock: Clock;
+  /** A clock that does not count the time for which this process waited for CPU. */
   readonly #availableMs: () => number;
   readonly #waiting = new Set<Entry>();
   readonly #running = new Set<Entry>();
@@ -202,6 +196,7 @@ export class TaskSlots {
     this.#review();
   }
 
+  /** Reviews the waiting tasks regularly, because an obstacle such as a store outage can end without any event here. */
   async #pollObstacles(): Promise<void> {
     if (this.#isPolling) return;
     this.#isPolling = true;
@@ -232,10 +227,12 @@ export class TaskSlots {
       next.decide();
     }
     if (ready.size === 0) return;
+    // Some tasks have no obstacle of their own but cannot start. Measure the tasks of unknown size, which may show that more tasks fit.
     for (const entry of [...ready, ...this.#running]) {
       if (entry.bytes === Infinity) entry.measuring ??= this.#measure(entry);
       else entry.decide();
     }
+    // Free the slots of running tasks whose store is unreachable.
     for (const entry of this.#running) void this.#preemptInOutage(entry);
   }
 
@@ -245,21 +242,22 @@ export class TaskSlots {
    */
   #chooseNext(ready: Iterable<Entry>): Entry | undefined {
     const usages = this.#usages();
-    const slotsOf = ({ store }: Entry): number => usages[0]!.byStore.get(store) ?? 0;
+    const slotsOfStore = ({ store }: Entry): number => usages[0]!.byStore.get(store) ?? 0;
     const compare = (left: Entry, right: Entry): number =>
       Number(right.isRequested) - Number(left.isRequested) ||
       Number(this.#isSlow(left)) - Number(this.#isSlow(right)) ||
-      slotsOf(left) - slotsOf(right) ||
+      slotsOfStore(left) - slotsOfStore(right) ||
       left.createdMs - right.createdMs;
-    const bytesMax = this.#startableBytesMax();
+    const startableBytesMax = this.#startableBytesMax();
     let next: Entry | undefined;
     for (const entry of ready) {
+      // Find the first limit that applies to a task of this size and has no slot for it.
       const exhausted = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
       entry.waitsFor =
         exhausted === undefined
           ? (this.#lackOfMemory(entry, usages[0]!) ?? this.#lackOfDiskSpace(entry))
           : lackOfSlots(exhausted);
-      if (entry.bytes > bytesMax && !entry.isRequested) entry.waitsFor ??= BULK_TURN;
+      if (entry.bytes > startableBytesMax && !entry.isRequested) entry.waitsFor ??= BULK_TURN;
       if (entry.waitsFor === undefined && (next === undefined || compare(entry, next) < 0)) next = entry;
     }
     return next;
@@ -294,9 +292,11 @@ export class TaskSlots {
     });
   }
 
+  /** Returns whether one concurrency limit has a slot for the task, by the rules at the top of this file. */
   #admits(usage: Usage, entry: Entry): boolean {
     const { concurrencyMax, reserved = 0, running, clusters, byStore } = usage;
     const { hasSeveral = () => true } = this.#options;
+    // One user request may exceed the limit for the smallest size.
     const mayExceedLimit = entry.isRequested && !usage.hasRequest && usage.aboveBytes === this.#smallBytesMax;
     const free = concurrencyMax - running + (mayExceedLimit && running === concurrencyMax ? 1 : 0);
     if (free <= 0) return false;
@@ -315,6 +315,7 @@ export class TaskSlots {
     const leftBytes = [...this.#running].reduce((left, running) => left - needOf(running), memory.bytesMax);
     const mustLeaveReserve = this.#isDemoted(entry) || (byStore.has(entry.store) && hasSeveral('stores'));
     const reservedBytes = mustLeaveReserve ? memory.bytesMax * MEMORY_RESERVED : 0;
+    // At least as much memory as the task needs must remain, so that a task never takes more than half of what is left.
     if (leftBytes - needOf(entry) >= Math.max(needOf(entry), reservedBytes)) return undefined;
     return {
       reason: 'memory',
@@ -333,6 +334,7 @@ export class TaskSlots {
     const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);
     const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
     if (peers.length === 0 || neededBytes <= entry.freeBytes) return undefined;
+    // A size of Infinity means that a task has not been measured yet.
     if (neededBytes === Infinity) {
       return {
         reason: 'slot',
@@ -354,6 +356,7 @@ export class TaskSlots {
     this.#review();
   }
 
+  /** Aborts a running task if its store is unreachable, and frees its slot after a grace period. */
   async #preemptInOutage(entry: Entry): Promise<void> {
     const obstacle = entry.obstacle();
     if (obstacle?.reason !== 'store' || entry.preempt.signal.aborted) return;

@@ -32,6 +32,7 @@ export async function findUnreachableTasks(
 ): Promise<Unreachable | undefined> {
   try {
     const check = () => checkOnce(bus, consumer);
+    // Stop at the first check that finds nothing. A reason is returned only if every check finds one.
     return await readUntil(check, (reason) => reason === undefined, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS });
   } catch (error) {
     // Without permission to check, continue with the consumer as it is.
@@ -50,17 +51,19 @@ async function checkOnce(
   const { state } = await jsm.streams.info(TASKS_STREAM, { subjects_filter: filter });
   const queuedCount = Object.values(state.subjects ?? {}).reduce((sum, messages) => sum + messages, 0);
   const oldest = queuedCount === 0 ? undefined : await firstTaskFrom(bus, 1, filter);
+  // The queue counts tasks, but cannot return any of them.
   if (queuedCount > 0 && oldest === undefined) return 'unreadable';
   // This check also applies to an empty queue, because the next tasks would get sequences that the consumer has already passed.
   if (consumer.delivered.stream_seq > state.last_seq) return trustsStaleIndex(bus) ? 'unreadable' : 'forgotten';
   if (oldest === undefined) return undefined;
+  // The consumer treats the oldest queued task as already acknowledged.
   if (oldest.seq <= consumer.ack_floor.stream_seq) return 'forgotten';
   // Every task in a work queue should be either pending or delivered. If the queue has more tasks than that, the consumer has forgotten
   // some. Tasks are added and removed during this check, so read the consumer a second time. A task that the queue counted between the two
   // reads must be in one of three groups: delivered before the first read, delivered since then, or still pending.
-  const later = await jsm.consumers.info(TASKS_STREAM, durable);
-  const deliveredSince = later.delivered.consumer_seq - consumer.delivered.consumer_seq;
-  return queuedCount <= consumer.num_ack_pending + deliveredSince + later.num_pending ? undefined : 'forgotten';
+  const consumerAfter = await jsm.consumers.info(TASKS_STREAM, durable);
+  const deliveredSince = consumerAfter.delivered.consumer_seq - consumer.delivered.consumer_seq;
+  return queuedCount <= consumer.num_ack_pending + deliveredSince + consumerAfter.num_pending ? undefined : 'forgotten';
 }
 
 /**
@@ -77,15 +80,15 @@ function trustsStaleIndex(bus: Bus): boolean {
  */
 export async function freeUnreadableTasks(bus: Bus): Promise<void> {
   const jsm = await bus.jsm();
-  const { last_seq: last } = (await jsm.streams.info(TASKS_STREAM)).state;
+  const { last_seq: lastSequence } = (await jsm.streams.info(TASKS_STREAM)).state;
   const readable: StoredMsg[] = [];
-  for (let sequence = 1; sequence <= last;) {
+  for (let sequence = 1; sequence <= lastSequence;) {
     const task = await firstTaskFrom(bus, sequence, TASK_SUBJECTS);
-    if (task === undefined || task.seq > last) break;
+    if (task === undefined || task.seq > lastSequence) break;
     readable.push(task);
     sequence = task.seq + 1;
   }
-  await jsm.streams.purge(TASKS_STREAM, { seq: last + 1 });
+  await jsm.streams.purge(TASKS_STREAM, { seq: lastSequence + 1 });
   for (const { subject, data } of readable) {
     await bus.js.publish(subject, data, { timeout: stretched(bus.requestTimeoutMs) }).catch((error: unknown) => {
       // Ignore an occupied subject. Either another worker queued this task again first, or the next task for this subject has arrived.

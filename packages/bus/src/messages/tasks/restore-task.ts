@@ -12,10 +12,7 @@ import { CHANGES_SINCE, type RestoreChanges } from '../restore-changes.ts';
  */
 export const RESTORE_TASK_VERSION = 7;
 
-/**
- * Restores into data directories under the worker's configured restore roots. The task has no store settings, because those come from the
- * cluster's spec.
- */
+/** Restores into data directories under the worker's restore roots. The store settings come from the cluster's spec. */
 export const restoreTaskSchema = z.object({
   ...taskBaseShape,
   version: z.literal([1, 2, 3, 4, 5, 6, RESTORE_TASK_VERSION]),
@@ -27,10 +24,7 @@ export const restoreTaskSchema = z.object({
    * the restore as failed.
    */
   startBefore: isoTimeSchema.exactOptional(),
-  /**
-   * Set if the request was already answered with this error. The worker then only records the failure, so that the job's state matches the
-   * reply.
-   */
+  /** Set if the request was already answered with this error. The worker only records it, so that the job's state matches the reply. */
   refusal: failureSchema.exactOptional(),
   /**
    * If the request named no directory, this is the restore root that was chosen for it. A restore root is a configured directory in which
@@ -46,6 +40,7 @@ export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTas
   const { to, destination, snapshotFile, target, startFiles, verify } = task;
   const isVersion2Target = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
+  // Each line gives the version that introduced an option. `CHANGES_SINCE` does the same for the options that change the data.
   return Math.max(
     task.passwordHashes !== undefined || task.refusal !== undefined ? 7 : 1,
     startFiles !== undefined || verify === 'sha256' ? 6 : 1,

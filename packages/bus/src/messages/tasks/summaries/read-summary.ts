@@ -77,6 +77,7 @@ function readValidFields<T>(schema: z.ZodType<T>, summary: object | undefined): 
 /** Returns a copy without the values at `paths`, or undefined if the value itself is invalid or is missing a field. */
 function omitPaths(value: unknown, paths: readonly PropertyKey[][]): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
+  // An empty path means that this value is invalid. A path to an absent field means that a required field is missing.
   if (paths.some(([name]) => name === undefined || !Object.hasOwn(value, name))) return undefined;
   const pathsByName = Map.groupBy(paths, ([name]) => String(name));
   const kept = Object.entries(value).flatMap(([name, inner]): [string, unknown][] => {
