@@ -15,10 +15,11 @@ import type { start } from './start.ts';
  */
 const HOME = import.meta.dirname;
 const requireBuiltin = createRequire(import.meta.url);
-const loaded = new Map<string, { exports: unknown }>();
-const compiled = new Map<string, CompiledChunk>();
-const cache = cacheFile();
-const pack = cache === undefined ? undefined : openCurrentPack(cache);
+const loadedChunks = new Map<string, { exports: unknown }>();
+const chunksToCache = new Map<string, CompiledChunk>();
+const cachePath = cacheFile();
+// The pack is the opened cache file, with the source and the compiled code of each chunk.
+const pack = cachePath === undefined ? undefined : openCurrentPack(cachePath);
 let hasUncachedChunk = false;
 
 type Wrapper = (
@@ -29,35 +30,37 @@ type Wrapper = (
   directory: string,
 ) => void;
 
+/** Works like `require` for the chunks of the bundle. Any other name is a built-in or external module. */
 function load(name: string): unknown {
   if (!name.startsWith('./')) return process.getBuiltinModule(name) ?? (requireBuiltin(name) as unknown);
-  const known = loaded.get(name);
+  const known = loadedChunks.get(name);
   if (known !== undefined) return known.exports;
   const module = { exports: {} };
-  loaded.set(name, module);
+  loadedChunks.set(name, module);
   try {
-    run(name, module);
+    runChunk(name, module);
   } catch (error) {
     // Forget the chunk, as Node does. The next caller would otherwise get incomplete exports, and fail with an unrelated error.
-    loaded.delete(name);
+    loadedChunks.delete(name);
     throw error;
   }
   return module.exports;
 }
 
-function run(name: string, module: { exports: unknown }): void {
+function runChunk(name: string, module: { exports: unknown }): void {
   const filename = `${HOME}${name.slice(1)}`;
   const cached = pack?.read(name);
-  const source = cached?.source ?? sourceOf(name);
+  const source = cached?.source ?? wrappedSource(name);
   const importModuleDynamically = constants.USE_MAIN_CONTEXT_DEFAULT_LOADER;
   const script = new Script(source, { filename, cachedData: cached?.code, importModuleDynamically });
   const isUncached = cached === undefined || script.cachedDataRejected === true;
   hasUncachedChunk ||= isUncached;
-  if (cache !== undefined && (isUncached || pack?.isPartial === true)) compiled.set(name, { source, script });
+  // A partial pack comes from a failed run, so its chunks are cached again.
+  if (cachePath !== undefined && (isUncached || pack?.isPartial === true)) chunksToCache.set(name, { source, script });
   (script.runInThisContext() as Wrapper)(module.exports, load, module, filename, HOME);
 }
 
-function sourceOf(name: string): string {
+function wrappedSource(name: string): string {
   // The bundle is ASCII, so it is read as latin1, which needs no decoding.
   return `(function (exports, require, module, __filename, __dirname) {${readFileSync(join(HOME, name), 'latin1')}\n})`;
 }
@@ -68,7 +71,7 @@ function sourceOf(name: string): string {
  */
 function openCurrentPack(path: string): CodePack | undefined {
   const found = openCodePack(path);
-  return found?.read('./start.js')?.source === sourceOf('./start.js') ? found : undefined;
+  return found?.read('./start.js')?.source === wrappedSource('./start.js') ? found : undefined;
 }
 
 /**
@@ -85,7 +88,11 @@ function cacheFile(): string | undefined {
 
 process.once('exit', (exitCode) => {
   const hasFailed = exitCode !== 0;
-  if (cache === undefined || compiled.size === 0 || (hasFailed && !hasUncachedChunk)) return;
-  (load('./code-cache.js') as { keepCode: typeof keepCode }).keepCode(cache, compiled, { pack, isPartial: hasFailed });
+  // A failed run replaces the cache only if a chunk was missing from it.
+  if (cachePath === undefined || chunksToCache.size === 0 || (hasFailed && !hasUncachedChunk)) return;
+  (load('./code-cache.js') as { keepCode: typeof keepCode }).keepCode(cachePath, chunksToCache, {
+    pack,
+    isPartial: hasFailed,
+  });
 });
 void (load('./start.js') as { start: typeof start }).start(process, process.env);

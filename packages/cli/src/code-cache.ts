@@ -52,32 +52,33 @@ export function keepCode(
     } finally {
       rmSync(tempPath, { force: true });
     }
-    const bundles = dirname(dirname(path));
-    removeOldBundles(bundles);
-    if (!existsSync(join(dirname(bundles), UNLIMITED))) removeLeastUsed(bundles, path);
+    // The path is `<cache>/etcd-ops/<bundle>/<command>`.
+    const bundlesDir = dirname(dirname(path));
+    removeOldBundles(bundlesDir);
+    if (!existsSync(join(dirname(bundlesDir), UNLIMITED))) removeLeastUsed(bundlesDir, path);
   } catch {
     // The disk is read-only or full, so the next run compiles the code again.
   }
 }
 
-function removeOldBundles(bundles: string): void {
-  const byAge = readdirSync(bundles)
-    .map((name) => ({ path: join(bundles, name), atMs: statSync(join(bundles, name)).mtimeMs }))
+function removeOldBundles(bundlesDir: string): void {
+  const newestFirst = readdirSync(bundlesDir)
+    .map((name) => ({ path: join(bundlesDir, name), atMs: statSync(join(bundlesDir, name)).mtimeMs }))
     .toSorted((left, right) => right.atMs - left.atMs);
-  for (const { path } of byAge.slice(BUNDLES_KEPT)) rmSync(path, { recursive: true, force: true });
+  for (const { path } of newestFirst.slice(BUNDLES_KEPT)) rmSync(path, { recursive: true, force: true });
 }
 
 /** Deletes the least recently used caches. Most mounts update access times only once a day (`relatime`), which is precise enough here. */
-function removeLeastUsed(bundles: string, newest: string): void {
-  const others = readdirSync(bundles, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
-    const path = join(bundles, name);
+function removeLeastUsed(bundlesDir: string, newest: string): void {
+  const others = readdirSync(bundlesDir, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
+    const path = join(bundlesDir, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (path === newest || stats?.isFile() !== true) return [];
     return [{ path, size: stats.size, usedMs: Math.max(stats.atimeMs, stats.mtimeMs) }];
   });
-  let bytes = statSync(newest).size;
+  let totalBytes = statSync(newest).size;
   for (const { path, size } of others.toSorted((left, right) => right.usedMs - left.usedMs)) {
-    bytes += size;
-    if (bytes > BYTES_MAX) rmSync(path, { force: true });
+    totalBytes += size;
+    if (totalBytes > BYTES_MAX) rmSync(path, { force: true });
   }
 }

@@ -19,18 +19,15 @@ const MOMENT_FLAGS = [
   'beforeDeleteNamespace',
 ] as const;
 
-/**
- * Parses the argument of `etcd-ops at` that selects the point in time, such as a time or a revision, and merges it into the options.
- * @throws UsageError
- */
+/** Parses the argument of `etcd-ops at` that selects the point in time, such as a time or a revision, and merges it into the options. */
 export async function withMomentWord(options: AtOptions, typed: string | undefined): Promise<AtOptions> {
   if (typed === undefined) return options;
-  const other = MOMENT_FLAGS.find((key) => options[key] !== undefined);
-  if (other !== undefined) throw contradiction(typed, `--${flagName(other)}`);
-  const word = await readMomentWord(typed, options);
-  if (word.kind === 'latest') return options;
-  if (word.kind === 'snapshot') return { ...options, snapshot: word.key };
-  if (word.kind === 'live') {
+  const momentFlag = MOMENT_FLAGS.find((key) => options[key] !== undefined);
+  if (momentFlag !== undefined) throw conflictError(typed, `--${flagName(momentFlag)}`);
+  const parsed = await readMomentWord(typed, options);
+  if (parsed.kind === 'latest') return options;
+  if (parsed.kind === 'snapshot') return { ...options, snapshot: parsed.key };
+  if (parsed.kind === 'live') {
     const message = {
       en: '`at` shows only states that are in the backups, not the running cluster',
       zh: '`at` 只显示备份中的状态',
@@ -42,16 +39,17 @@ export async function withMomentWord(options: AtOptions, typed: string | undefin
     throw new UsageError([{ message, remedy }]);
   }
   const { fromFile, dataDir, timeline } = options;
-  if ((word.kind === 'time' || word.timeline !== undefined) && (fromFile ?? dataDir) !== undefined) {
-    throw contradiction(typed, fromFile === undefined ? '--data-dir' : '--from-file');
+  // A time or a timeline needs a repository. A single file or data directory has neither.
+  if ((parsed.kind === 'time' || parsed.timeline !== undefined) && (fromFile ?? dataDir) !== undefined) {
+    throw conflictError(typed, fromFile === undefined ? '--data-dir' : '--from-file');
   }
-  if (word.kind === 'time') return { ...options, time: word.timeMs };
-  if (word.timeline === undefined) return { ...options, revision: word.revision };
-  if ((timeline ?? word.timeline) !== word.timeline) throw contradiction(typed, '--timeline');
-  return { ...options, revision: word.revision, timeline: word.timeline };
+  if (parsed.kind === 'time') return { ...options, time: parsed.timeMs };
+  if (parsed.timeline === undefined) return { ...options, revision: parsed.revision };
+  if ((timeline ?? parsed.timeline) !== parsed.timeline) throw conflictError(typed, '--timeline');
+  return { ...options, revision: parsed.revision, timeline: parsed.timeline };
 }
 
-function contradiction(typed: string, flag: string): UsageError {
+function conflictError(typed: string, flag: string): UsageError {
   return new UsageError([
     {
       message: {

@@ -18,7 +18,6 @@ interface Boot extends Pick<BootOptions, 'directory' | 'tls' | 'signal'> {
 /**
  * Restores the revision in `facts` into `directory`, and starts a temporary etcd on it, so that etcdctl can query that state in `etcd-ops
  * at`.
- * @throws UsageError; EtcdOpsError BINARY_MISSING, and the errors of a restore.
  */
 export async function bootMoment(
   options: AtOptions,
@@ -50,8 +49,8 @@ export async function bootMoment(
     });
   }
   const { backups } = context;
-  const fileOf = 'file' in backups ? () => backups.file() : undefined;
-  await using planned = await planOpenMoment(options, facts, fileOf, boot.signal);
+  const getDbPath = 'file' in backups ? () => backups.file() : undefined;
+  await using planned = await planOpenMoment(options, facts, getDbPath, boot.signal);
   const etcd = await withProgress(options.progress, (onProgress) =>
     bootRestore(planned, { ...boot, etcds, onProgress }),
   );
@@ -64,21 +63,22 @@ export async function bootMoment(
 
 /**
  * Plans the restore of exactly the revision that the command has already opened. The flags that selected this revision are not evaluated
- * again, because a flag such as a relative time or "before this deletion" could select a different revision by now. `fileOf` returns the
- * path of the database if the source is a file or a data directory.
+ * again, because a flag such as a relative time or "before this deletion" could select a different revision by now. `getDbPath` returns
+ * the path of the database if the source is a file or a data directory.
  */
 export async function planOpenMoment(
   options: AtOptions,
   { revision, timeline }: Pick<MomentFacts, 'revision' | 'timeline'>,
-  fileOf: (() => Promise<string>) | undefined,
+  getDbPath: (() => Promise<string>) | undefined,
   signal: AbortSignal,
 ): ReturnType<typeof planSource> {
   // A snapshot file ends with a checksum, but the database in a data directory does not. The checksum test is therefore skipped.
-  const file = fileOf && { fromFile: await fileOf(), skipHashCheck: true };
+  const file = getDbPath && { fromFile: await getDbPath(), skipHashCheck: true };
   const point =
     options.snapshot === undefined
       ? { revision, ...(file === undefined && timeline !== undefined && { timeline }) }
       : { snapshot: options.snapshot };
+  // `momentOptionsAt` replaces the user's point in time with this one. For a file, `file` then overrides the source and the check.
   const source = { ...momentOptionsAt({ ...point, allowOlder: false }, options), skipHashCheck: false, ...file };
   return await planSource(source, signal);
 }

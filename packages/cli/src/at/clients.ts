@@ -64,10 +64,7 @@ export interface MomentAddresses {
   etcdTimeout: string | undefined;
 }
 
-/**
- * Returns an environment in which kubectl, Helm and etcdctl connect only to the temporary servers at `addresses`, and not to the live
- * cluster.
- */
+/** Returns an environment in which kubectl, Helm and etcdctl connect only to the temporary servers, and not to the live cluster. */
 export function clientEnvironment(inherited: Environment, addresses: MomentAddresses): Environment {
   const { kubeconfig, cacheDirectory, etcd, etcdTimeout } = addresses;
   const isKept = ([name, value]: [string, string | undefined]): boolean =>

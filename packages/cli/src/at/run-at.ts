@@ -45,16 +45,18 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   const registry = await findKubernetes(moment, options.registryPrefix);
   if (typeof registry !== 'string' && api === 'kubernetes') throw new UsageError([registry]);
   const objects = typeof registry === 'string' ? new StoredObjects(moment, registry, encryption) : undefined;
+  // A snapshot file records no time, so the time is estimated from the newest renewal of a Kubernetes Lease.
   const timeMs = moment.timeMs ?? (objects && (await newestRenewalMs(objects)));
-  const name = momentLabel(moment, timeMs);
+  const label = momentLabel(moment, timeMs);
 
   const { path: directory } = opened.use(await makeScratch(options.tempDir));
   const certificate = makeThrowawayCertificate();
   const tls = await writeCertificate(directory, certificate);
   const watchWarnings = new Map<string, LocalizedText>();
+  // Without Kubernetes objects, the API server still runs, and answers every request with the explanation.
   const served =
     typeof registry === 'string'
-      ? { objects: objects!, revision: moment.facts.revision, timeMs, name }
+      ? { objects: objects!, revision: moment.facts.revision, timeMs, name: label }
       : inEachLanguage((language) => `${registry.message[language]}. ${registry.remedy[language]}`);
   const server = opened.use(
     await serveMoment(served, {
@@ -64,8 +66,8 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
     }),
   );
   const kubeconfig = join(directory, 'kubeconfig');
-  await writeFile(kubeconfig, kubeconfigOf(server, { name, caFile: tls.caFile }), { mode: 0o600 });
-  warnOfPastState(moment, name, isShell(program));
+  await writeFile(kubeconfig, kubeconfigOf(server, { name: label, caFile: tls.caFile }), { mode: 0o600 });
+  warnOfPastState(moment, label, isShell(program));
 
   // Most shells and scripts never call etcdctl, so the restore is delayed until etcdctl first connects.
   let booting: Promise<AsyncDisposable & { port: number }> | undefined;
@@ -81,9 +83,11 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
     (await (booting ??= reportingFailure(whileBooting(directory, boot), signal))).port;
   // `bootOnce` reports a failure itself. The script is run anyway, because its other commands may still work.
   if (api === undefined && (await mentionsEtcdctl(program))) await bootOnce().catch(() => undefined);
+  // etcdctl itself needs etcd at once. For any other program, a listener starts etcd when the first client connects.
   const { port } = api === 'etcd' ? await (booting = boot()) : opened.use(await listenOnDemand(bootOnce));
 
   const startsLater = api === undefined && booting === undefined;
+  // `withPatientEtcdctl` adds a wrapper for etcdctl that waits for that start.
   const inherited = startsLater ? await withPatientEtcdctl(processEnvironment(), directory) : processEnvironment();
   const environment = clientEnvironment(inherited, {
     kubeconfig,
@@ -92,7 +96,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
     etcdTimeout: booting === undefined ? BOOT_TIMEOUT : undefined,
   });
   const launch = isShell(program)
-    ? await prepareShell(program[0], { directory, label: name, environment })
+    ? await prepareShell(program[0], { directory, label, environment })
     : { words: program, environment };
   if (signal.aborted) throw cancelled(signal.reason);
   const running = runChild(launch);

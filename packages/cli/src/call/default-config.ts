@@ -43,24 +43,25 @@ export async function chooseDefaultFile(
   const { saved, problems } = await readSavedSettings(path, command, call.commands);
   if (problems.length > 0) throw new UsageError(problems);
 
-  const daemon = saved.daemonOptions();
-  const otherEndpoints = uses.etcd === undefined ? undefined : findOtherEndpoints(call, daemon);
+  const daemonOptions = saved.daemonOptions();
+  const otherEndpoints = uses.etcd === undefined ? undefined : findOtherEndpoints(call, daemonOptions);
   const isOtherEtcd = otherEndpoints !== undefined;
-  const isOtherBackups = namesOtherBackups(call, daemon) && !copiesIntoSaved(call, daemon);
+  const isOtherBackups = namesOtherBackups(call, daemonOptions) && !copiesIntoSaved(call, daemonOptions);
   // This command accesses backups only if the user specifies a cluster name or a bucket. If the user specifies neither, there is no point
   // in printing a note that the default configuration file is not used.
   const lacksName = uses.repository === 'named' && !settings.has('clusterName') && !settings.has('bucket');
   if (lacksName && !isOtherBackups) return {};
+  // `suggestedFlags` is undefined if the file applies. Otherwise the file is not used, and the list, which may be empty, goes into a note.
   const suggestedFlags = isOtherBackups
-    ? await suggestSavedFlags(call, daemon, uses.etcd !== undefined && uses.etcd !== 'if-named' && !isOtherEtcd)
-    : suggestClusterName(call, daemon, { uses, isOtherEtcd });
+    ? await suggestSavedFlags(call, daemonOptions, uses.etcd !== undefined && uses.etcd !== 'if-named' && !isOtherEtcd)
+    : suggestClusterName(call, daemonOptions, { uses, isOtherEtcd });
   if (suggestedFlags === undefined) {
     if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
     const values = saved.values.filter((value) => !isWithheld(value, otherEndpoints) && !isOverruled(value, call));
     return { saved: { ...saved, values } };
   }
 
-  const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, suggestedFlags);
+  const note = (await import('./dropped-settings.ts')).droppedNote(path, daemonOptions, suggestedFlags);
   // If the user asked for machine-readable output, the note about the configuration file is printed only when the command fails.
   if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) return { failureNote: note };
   host.tell(note);
@@ -100,10 +101,11 @@ function suggestClusterName(
 ): string[] | undefined {
   if (settings.has('clusterName')) return undefined;
   // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
-  const isCompared = uses.repository === 'finds' && uses.etcd === 'of-backups';
+  const comparesWithBackups = uses.repository === 'finds' && uses.etcd === 'of-backups';
   // If the command connects to an etcd other than the one in the configuration file, do not suggest the file's cluster name. With that
   // name, the other etcd would be backed up into the wrong cluster's repository.
-  if (isOtherEtcd && !isCompared) return [];
+  if (isOtherEtcd && !comparesWithBackups) return [];
+  // A command that needs an explicit name, or that selects a daemon by its state directory, may mean any cluster.
   const needsName = uses.repository === 'named' || (settings.has('stateDir') && !settings.has('bucket'));
   return needsName ? ['--cluster-name', String(daemon.clusterName)] : undefined;
 }
@@ -144,6 +146,7 @@ export function followNetworkOfService({ saved, options }: Call, host: Host): vo
  */
 function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boolean {
   const { toStorageProvider: storageProvider, toBucket: bucket, toStoreFolder: storeFolder } = options;
+  // Any other store flag, such as --store-endpoint or --to-store-endpoint, may select another server.
   if (
     bucket === undefined ||
     storageProvider === undefined ||
@@ -155,14 +158,12 @@ function copiesIntoSaved({ options, settings }: Call, saved: CallOptions): boole
   return isOwnCluster && isSameStore(saved, { storageProvider, bucket, storeFolder });
 }
 
-/**
- * Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not explicitly select the
- * default file.
- */
+/** Returns whether a flag conflicts with a setting of the default file. The flag wins, because the user did not select that file. */
 function isOverruled(
   { key, name = '' }: Pick<FileValue, 'key' | 'name'>,
   { command: { flags }, settings }: Call,
 ): boolean {
+  // The saved folder belongs to the saved bucket, so it does not apply to a bucket that the user gives.
   if (key === 'storeFolder' && settings.has('bucket')) return true;
   return [...settings.values()].some(
     ({ named }) => named.flag.conflicts?.includes(name) || flags[key]?.conflicts?.includes(named.name),

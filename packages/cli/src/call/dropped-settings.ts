@@ -45,6 +45,7 @@ export function missingFlags(flags: Flags, call: Call, saved: CallOptions, needs
     ...(isOwnCluster && needsEtcd && !settings.has('etcdUsername') ? ETCD_KEYS : []),
   ];
   const offered = { ...Object.fromEntries(keys.map((key) => [key, saved[key]])), ...connectionFor(call, saved) };
+  // Do not suggest a flag that the user has already set.
   return flagWords(offered, Object.fromEntries(Object.entries(flags).filter(([key]) => !settings.has(key))));
 }
 
@@ -52,14 +53,16 @@ function withoutSlash(address: unknown): string {
   return String(address).replace(/\/$/, '');
 }
 
+/** Returns the saved connection settings of the store, or of its off-site copy, if the command uses the same server. Otherwise none. */
 function connectionFor({ options, settings }: Call, saved: CallOptions): Options {
   const offsite = offsiteSpec(saved as RepositoryOptions)?.store;
-  const copy = offsite && optionsOfStore(offsite);
-  const known: Options = copy !== undefined && isSameStore(copy, options) ? copy : saved;
+  const offsiteOptions = offsite && optionsOfStore(offsite);
+  const savedStore: Options =
+    offsiteOptions !== undefined && isSameStore(offsiteOptions, options) ? offsiteOptions : saved;
   const isSameServer = ['storeEndpoint', 'storeAccount'].every(
-    (key) => options[key] === undefined || withoutSlash(options[key]) === withoutSlash(known[key]),
+    (key) => options[key] === undefined || withoutSlash(options[key]) === withoutSlash(savedStore[key]),
   );
   const namesProvider = settings.has('bucket') || settings.has('storageProvider');
-  if (!isSameServer || (namesProvider && options.storageProvider !== known['storageProvider'])) return {};
-  return Object.fromEntries(Object.entries(known).filter(([key]) => CONNECTION_KEY.test(key)));
+  if (!isSameServer || (namesProvider && options.storageProvider !== savedStore['storageProvider'])) return {};
+  return Object.fromEntries(Object.entries(savedStore).filter(([key]) => CONNECTION_KEY.test(key)));
 }

@@ -10,6 +10,7 @@ import { isServiceConfig, systemPath } from '../settings/service-folders.ts';
 export function needsSudo(call: Call, host: Host, isRoot = process.geteuid?.() === 0): boolean {
   const { environment, service } = host;
   if (call.command.task === 'shell' || !existsSync(systemPath('/usr/bin/sudo', environment))) return false;
+  // A daemon suggests sudo if it is the installed service. Any other command does so only if it runs as root.
   const hasSystemFile = isServiceConfig(call.saved?.path, host);
   // systemd sets STATE_DIRECTORY for a unit that has StateDirectory=. Source: systemd.exec(5).
   if (usesOfCall(call).isDaemon === true) return hasSystemFile || environment['STATE_DIRECTORY'] === service.state;

@@ -36,6 +36,7 @@ export async function readCall(
   const isSshIgnored = await ignoresSavedHosts(call, host);
   const offsite = await loadOffsiteCopy(call);
   const likeDaemon = await encryptsLikeDaemon(call);
+  // The saved SSH hosts are dropped from both the settings and the options if they belong to another cluster.
   const isKept = ([key]: [string, unknown]): boolean => !(isSshIgnored && key === 'ssh');
   const settings = new Map([...call.settings].filter(isKept));
   const options = {
@@ -44,8 +45,8 @@ export async function readCall(
     ...(likeDaemon && { likeDaemon }),
   };
   const overridden = command.overrideSettings?.({ options, settings, words: call.words });
-  const defaults = Object.values(defaultConfigPaths(host));
-  const file = call.saved && { ...call.saved, isDefault: defaults.includes(resolve(call.saved.path)) };
+  const defaultPaths = Object.values(defaultConfigPaths(host));
+  const file = call.saved && { ...call.saved, isDefault: defaultPaths.includes(resolve(call.saved.path)) };
   return { ...call, kind: 'run', saved: file, settings, options: overridden ?? options, failureNote };
 }
 
@@ -55,9 +56,10 @@ async function ignoresSavedHosts(call: Call, host: Host): Promise<boolean> {
 }
 
 async function loadOffsiteCopy(call: Call): Promise<DestinationSpec | undefined> {
-  const isNamed =
+  const isConfigured =
     call.saved?.hasOffsiteCopy === true || [...call.settings.keys()].some((key) => key.startsWith('offsite'));
-  if (!isNamed || usesOfCall(call).savesSettings === true) return undefined;
+  // A command that saves the settings, such as `init`, handles the off-site copy itself.
+  if (!isConfigured || usesOfCall(call).savesSettings === true) return undefined;
   return (await import('./saved-offsite.ts')).findOffsiteCopy(call);
 }
 

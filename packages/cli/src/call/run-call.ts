@@ -15,6 +15,7 @@ export async function runCall(command: RunnableCommand, call: Call, host: Target
     const { explainFailure } = await import('../explain/explain-failure.ts');
     throw await explainFailure(error, { ...call, target: target.options }, host);
   });
+  // After a successful change, such as a pin, apply the same change to the off-site copy.
   const { copiesOffsite } = usesOfCall(call);
   const reachesOffsite = call.options.offsite !== undefined && call.saved?.role !== 'workstation';
   if (!exitCode && copiesOffsite !== undefined && reachesOffsite) {
@@ -34,6 +35,7 @@ async function runOnTarget(command: RunnableCommand, call: Call, target: Target)
   // `idleFlags` records which options the command reads, so that it can warn about flags that had no effect.
   const watched = idleFlags?.watch(options) ?? options;
   const run = (): ReturnType<typeof command.run> => command.run(watched, call.argument, call.more);
+  // If the disk is short of space, `sharingDisk` deletes the cache of restored databases.
   const exitCode = DISK_FLAGS.some((flag) => flag in command.flags)
     ? await (await import('../share-disk.ts')).sharingDisk(command, { options, watched }, run)
     : await run();

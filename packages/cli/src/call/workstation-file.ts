@@ -23,7 +23,7 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
   if (!isEncrypted && !hasKey) return false;
   if (options['once'] === true && (isRecorded || hasKey)) return true;
-  const ofDaemon = {
+  const daemonRemedy = {
     en: `Start the daemon on ${lastHost ?? 'an etcd host'}. To take one backup from this machine, add --once. To run the daemon on this machine, first run \`etcd-ops init --role host\`.`,
     zh: `请在 ${lastHost ?? 'etcd 主机'} 上启动守护进程。若只需从本机备份一次，请加上 --once；若要让本机承担备份，请运行 \`etcd-ops init --role host\`。`,
   };
@@ -34,7 +34,7 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
     },
     remedy:
       isDaemon === true
-        ? ofDaemon
+        ? daemonRemedy
         : {
             en: 'Specify the public keys with --encryption-recipients.',
             zh: '请用 --encryption-recipients 指定接收者。',
@@ -52,7 +52,7 @@ async function inspectRepository(
   // All full snapshots are checked, not only the latest. Another workstation may already have added an unencrypted snapshot by mistake.
   const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));
   const isRecorded = (await readStoredSpec(store, cluster))?.spec?.encryption !== undefined;
-  const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
-  const [last] = await readWriters(store, cluster, newest);
-  return { isEncrypted: hasEncrypted || isRecorded, isRecorded, lastHost: last?.record.host };
+  const newestWriter = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
+  const [lastWriter] = await readWriters(store, cluster, newestWriter);
+  return { isEncrypted: hasEncrypted || isRecorded, isRecorded, lastHost: lastWriter?.record.host };
 }

@@ -48,14 +48,14 @@ const TEXTS = {
 export async function runCheck(options: CheckOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { clusterName: cluster, output } = options;
-  const result = await check(options, cancel.signal);
-  const failure = failureOf(result.findings, options) ?? criticalFailure(result, options);
+  const result = await runChecks(options, cancel.signal);
+  const failure = findingsFailure(result.findings, options) ?? criticalFailure(result, options);
   if (output === 'json') emitJson(checkDocument(cluster, result));
   else emitText(renderCheck(cluster, withoutFinalError(result), terminalLanguage()));
   if (failure !== undefined) throw failure;
 }
 
-async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckResult> {
+async function runChecks(options: CheckOptions, signal: AbortSignal): Promise<CheckResult> {
   if (options.fullProbe && (!options.probe || options.storeAsOf !== undefined)) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -76,6 +76,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   await using store = await openGivenStore(spec, options);
   // With --store-as-of, the bucket is read-only, and changes to the bucket after that time are expected.
   const readsCurrentState = options.storeAsOf === undefined;
+  // `stateDir` is where a daemon of this cluster is looked for. `ownStateDir` prefers the directory in the configuration file.
   const stateDir = options.stateDir ?? stateDirectory(options);
   const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
   return await checkCluster({
@@ -104,6 +105,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   });
 }
 
+/** Returns the disk problems of this host, if its daemon backs up the cluster. */
 async function findDiskProblems({ members }: HealthFacts, cluster: string, stateDir: string): Promise<HealthProblem[]> {
   if (!specsOfStateDir(stateDir).some(({ name }) => name === cluster)) return [];
   const disk = await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes);
@@ -188,6 +190,7 @@ function criticalFailure(result: CheckResult, { failOnCritical, clusterName }: C
   const [[en], [zh]] = [describeAll(clusterName, result, 'en'), describeAll(clusterName, result, 'zh')];
   if (en?.severity !== 'critical') return undefined;
   return new EtcdOpsError('CRITICAL_PROBLEM', {
+    // `slice` removes the full stop at the end of the message.
     message: {
       en: `The check of ${clusterName} failed: ${en.message.slice(0, -1)}`,
       zh: `${clusterName} 的检查未通过：${zh!.message.slice(0, -1)}`,
@@ -195,18 +198,22 @@ function criticalFailure(result: CheckResult, { failOnCritical, clusterName }: C
   });
 }
 
-function failureOf(findings: readonly CheckFinding[], { strict, clusterName }: CheckOptions): EtcdOpsError | undefined {
-  const bad = findings.filter(({ level }) => level === 'fail' || (strict && level === 'warn'));
-  const first = bad.find(({ level }) => level === 'fail') ?? bad[0];
+function findingsFailure(
+  findings: readonly CheckFinding[],
+  { strict, clusterName }: CheckOptions,
+): EtcdOpsError | undefined {
+  const failed = findings.filter(({ level }) => level === 'fail' || (strict && level === 'warn'));
+  const first = failed.find(({ level }) => level === 'fail') ?? failed[0];
   if (first === undefined) return undefined;
   const { id, what, why, remedy, code } = first;
-  const others = bad.length - 1;
+  const otherCount = failed.length - 1;
   return new EtcdOpsError(code!, {
     message: {
-      en: `The check of ${clusterName} failed: ${what.en}: ${why.en}${others === 0 ? '' : ` (and ${others} more)`}`,
-      zh: `${clusterName} 的检查未通过：${what.zh}：${why.zh}${others === 0 ? '' : `（另有 ${others} 项）`}`,
+      en: `The check of ${clusterName} failed: ${what.en}: ${why.en}${otherCount === 0 ? '' : ` (and ${otherCount} more)`}`,
+      zh: `${clusterName} 的检查未通过：${what.zh}：${why.zh}${otherCount === 0 ? '' : `（另有 ${otherCount} 项）`}`,
     },
     remedy: remedy!,
+    // These facts select the hints that are added to the error.
     facts: id === 'backup.changes' ? { versions: 'changed' } : id === 'offsite.copy' ? { failedStore: 'offsite' } : {},
   });
 }

@@ -24,12 +24,13 @@ export async function readFoundKeys(call: Call, { environment, tell }: Host): Pr
   const daemon = keyFile && readDaemonOptions(saved);
   if (keyFile === undefined || daemon === undefined) return undefined;
   // Check that the backups belong to the etcd of Kubernetes, because a control-plane host may also back up the etcd of an application.
-  const isOfHost = keyFile.endpoints.some((endpoint) => ownsEndpoints({ etcd: daemon }, [endpoint]));
-  if (!isOfHost && daemon['controlPlaneFiles'] !== true) return undefined;
+  const isKubernetesEtcd = keyFile.endpoints.some((endpoint) => ownsEndpoints({ etcd: daemon }, [endpoint]));
+  if (!isKubernetesEtcd && daemon['controlPlaneFiles'] !== true) return undefined;
 
   const { path } = keyFile;
-  const keysOrReason = mayMeanOtherCluster(call, daemon) ? otherCluster(path) : await readKeys(path);
+  const keysOrReason = mayMeanOtherCluster(call, daemon) ? otherClusterReason(path) : await readKeys(path);
   const note = (text: LocalizedText): void => (isForPrograms(options) ? undefined : tell(text));
+  // A text, which has the field `en`, is the reason why the keys are not used.
   if ('en' in keysOrReason) {
     note({
       en: `The API server's encryption keys are not used. ${keysOrReason.en}`,
@@ -56,7 +57,7 @@ function mayMeanOtherCluster(call: Call, daemon: CallOptions): boolean {
   return allowOtherCluster === true || namesOtherBackups(call, daemon) || !ownsEndpoints({ etcd: daemon }, endpoints);
 }
 
-function otherCluster(path: string): LocalizedText {
+function otherClusterReason(path: string): LocalizedText {
   return {
     en: `These backups may belong to another cluster than the one on this host. To use the keys anyway, add --encryption-config ${path}`,
     zh: `此命令可能指向另一个集群。若密钥适用，请给出 --encryption-config ${path}`,
@@ -70,6 +71,7 @@ async function readKeys(path: string): Promise<EncryptionConfig | LocalizedText>
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const { en, zh } = error.problems[0]!.message;
+    // Suggest sudo only if missing permissions are the likely cause.
     return isReadable(path) || process.getuid?.() === 0
       ? { en, zh }
       : {

@@ -25,13 +25,13 @@ export interface FleetAddress {
 /**
  * Asks a fleet or a local daemon over NATS which clusters it backs up, so that a command can take its store and endpoints from them. If a
  * daemon does not answer, the configuration that it saved in its state directory at startup is used.
- * @throws EtcdOpsError of the bus.
  */
 export async function clustersOfFleet({ options, stateDir, ...given }: FleetAddress): Promise<KnownCluster[]> {
   const record = stateDir === undefined ? undefined : readDaemonRecord(stateDir);
   const { access = record?.nats, identityFile = record?.identityFiles?.filter((file) => !isMissing(file)) } = given;
   const directory = stateDir === undefined ? {} : { stateDir };
   const specsOrError = await orError(async () => {
+    // Use the recorded NATS connection, unless the daemon has ended. The store options are placeholders that `connectFleet` requires.
     await using bus = await (access === undefined || record?.hasEnded === true
       ? connectFleet({ ...options, ...directory, storageProvider: 'Local', bucket: '.' })
       : connectTo(access));
@@ -42,10 +42,12 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetAddr
     stateDir === undefined
       ? { en: 'the fleet', zh: '多集群配置' }
       : { en: `the daemon of ${stateDir}`, zh: `${stateDir} 的守护进程` };
-  const reach = access === undefined ? { stateDir, fleet: options && { ...options } } : { nats: natsOptionsOf(access) };
-  const about = { source, identityFile: identityFile?.length === 0 ? undefined : identityFile, ...reach };
+  const connection =
+    access === undefined ? { stateDir, fleet: options && { ...options } } : { nats: natsOptionsOf(access) };
+  const about = { source, identityFile: identityFile?.length === 0 ? undefined : identityFile, ...connection };
   const specs = isEtcdOpsError(specsOrError) ? specsOfStateDir(stateDir!) : specsOrError;
   return specs.map((spec) =>
+    // A local daemon's spec may name files that no longer exist.
     knownBySpec(record === undefined ? spec : withoutMissingFiles(spec), {
       ...about,
       identityFile: about.identityFile ?? readableKeyOf(spec),

@@ -48,15 +48,15 @@ export function preamble(
   { options, uses }: Omit<ClusterSearch, 'isSet'>,
 ): LocalizedText[] {
   const name = found.cluster?.name ?? found.name;
-  const onlyOne =
+  const onlyClusterLine =
     name === undefined
       ? undefined
       : { en: `Cluster ${name}, the only cluster found`, zh: `集群 ${name}（找到的唯一集群）` };
   if (options['verbose'] === true) {
-    const lines = [variables, found.cluster === undefined ? onlyOne : describeFound(found.cluster), target];
+    const lines = [variables, found.cluster === undefined ? onlyClusterLine : describeFound(found.cluster), target];
     return lines.filter((line) => line !== undefined);
   }
-  if (name === undefined) return [target ?? variables ?? []].flat();
+  if (name === undefined) return [target ?? variables ?? []].flat(); // One line, or none.
   if (target === undefined) return [{ en: `Cluster ${name}`, zh: `集群 ${name}` }];
   if (uses.writes === 'repository' || uses.writes === 'fleet') return [target];
   if (uses.writes === 'etcd') return [{ en: `${target.en} (cluster ${name})`, zh: `${target.zh}（集群 ${name}）` }];
@@ -85,6 +85,7 @@ function describeRepository(options: Options): LocalizedText {
 
 function describeEtcd(options: Options, uses: Uses): LocalizedText {
   const { endpoints, clusterName, nats, stateDir } = options;
+  // The command does not connect to the given endpoints, so the cluster is described by its fleet or by its backups.
   if (endpoints === undefined || uses.fleet === 'runs-command') {
     const name = typeof clusterName === 'string' ? ` ${clusterName}` : '';
     if (nats !== undefined || (uses.fleet === 'all-clusters' && stateDir !== undefined)) {
@@ -121,6 +122,7 @@ function describeDestination(
   const value = key === undefined ? writes.otherwise : options[key];
   if (value === undefined) return undefined;
   if (key === 'toEndpoints') return describeEtcd({ endpoints: value }, {});
+  // Every target other than --to-bucket is a local path, and `-` is standard output.
   const storageProvider = key === 'toBucket' ? (options['toStorageProvider'] ?? options['storageProvider']) : 'Local';
   const text =
     value === '-' ? '-' : describeStore({ storageProvider, bucket: value, storeFolder: options['toStoreFolder'] });

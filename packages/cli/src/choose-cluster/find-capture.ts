@@ -39,15 +39,16 @@ export async function findCapture(
 
 /** Finds a local daemon from the records in the state directories. It contacts no daemon, so unrelated daemons cannot delay the command. */
 async function findLocalDaemon(options: Options, { environment, service }: Host): Promise<CapturedBy | undefined> {
-  const isUnflushed = (stateDir: string): boolean =>
+  const hasBacklog = (stateDir: string): boolean =>
     new UnflushedMark(stateDir, String(options['clusterName'])).read() !== undefined;
+  // The candidates are the running daemons, and the other state directories that have a connection file or a backlog.
   const stateDirs = [
     ...registeredDaemons(environment).map(({ stateDir }) => stateDir),
     ...[
       (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions),
       service.state,
       ...stoppedDaemons(environment).map(({ stateDir }) => stateDir),
-    ].filter((stateDir) => existsSync(join(stateDir, 'nats.json')) || isUnflushed(stateDir)),
+    ].filter((stateDir) => existsSync(join(stateDir, 'nats.json')) || hasBacklog(stateDir)),
   ];
   if (stateDirs.length === 0) return undefined;
   const { specsOfStateDir } = await import('../store/daemon-specs.ts');

@@ -50,12 +50,14 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
     return name === undefined && uses.fleet !== 'all-clusters' ? await findOnlyFleetCluster(search) : {};
   }
 
+  // Step 1: see whether the local directory, which may be the default one, has backups of the cluster.
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
   const isInLocalFolder = isLocal && containsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
   const preferred = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
   if (preferred !== undefined) return { cluster: preferred };
+  // Step 2: if the name is still unknown, list the clusters that have backups in the store.
   // Some commands take a safety backup before they change etcd. These commands choose the backup repository by the etcd endpoints, so that
   // the safety backup is never written to the repository of a different etcd.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
@@ -65,11 +67,12 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   const usesDefaultName =
     isInLocalFolder || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
   const onlyStored = stored.length === 1 && !usesDefaultName ? stored[0] : undefined;
-  const located = { ...search, options: { ...options, ...onlyStored?.store } };
+  // Step 3: look for a daemon, service or fleet that backs up this cluster. Without one, fall back to the only stored cluster.
+  const searchInStore = { ...search, options: { ...options, ...onlyStored?.store } };
   const wanted = name ?? (usesDefaultName ? DEFAULT_CLUSTER : isStoreSet ? onlyStored?.name : undefined);
   // If the default directory contains backups, it is treated as if --bucket had named it.
   const found = await chooseAmongKnown(
-    located,
+    searchInStore,
     { wanted, hasStore: isInLocalFolder || isStoreSet, hasStored: stored.length > 0 },
     host,
   );
@@ -92,19 +95,20 @@ async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promis
   const { options, uses, isSet } = search;
   if (uses.repository === undefined && !needsEndpoints(search)) return undefined;
   const [folder, name] = [describeStore(options), (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER];
-  const { clusters } = await knownFor(search, host, { withFleet: false });
-  const all = clusters.length > 0 ? clusters : await listStopped(host);
-  const known = all.filter((one) => !isSet('clusterName') || one.name === name);
+  const { clusters: running } = await listKnownFor(search, host, { withFleet: false });
+  const runningOrStopped = running.length > 0 ? running : await listStopped(host);
+  const known = runningOrStopped.filter((one) => !isSet('clusterName') || one.name === name);
+  // There is nothing to decide if no other cluster is known, or if the default directory is the known cluster's own store.
   if (known.length === 0 || known.some((one) => one.name === name && describeStore(one.store) === folder)) {
     return undefined;
   }
   const { ownerOfStray } = await import('./same-etcd.ts');
   const owner = uses.tendsBackups === true ? undefined : await ownerOfStray({ name, store: options }, known, host);
   // The daemon has stopped, so its backups may be older than those in the default directory.
-  if (owner !== undefined && clusters.length === 0 && uses.writes !== undefined) {
+  if (owner !== undefined && running.length === 0 && uses.writes !== undefined) {
     throw new UsageError([{ message: several([owner, { name, store: options }]).message, remedy: NAME_BUCKET }]);
   }
-  if (owner !== undefined && clusters.length > 0) {
+  if (owner !== undefined && running.length > 0) {
     host.tell({
       en: `Not used: ${folder}, which has other backups of the same etcd. To use the backups in that directory, select it with --bucket.`,
       zh: `未使用 ${folder}，其中有同一 etcd 的其他备份；可用 --bucket 指定它。`,
@@ -118,7 +122,7 @@ async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promis
   return undefined;
 }
 
-interface Wanted {
+interface KnownSoFar {
   /** The cluster name, if a flag or the contents of the store have determined it. */
   wanted: string | undefined;
   hasStore: boolean;
@@ -129,7 +133,7 @@ interface Wanted {
 /** Chooses among the clusters that daemons, the systemd services and the fleet back up. */
 async function chooseAmongKnown(
   search: ClusterSearch,
-  { wanted, hasStore, hasStored }: Wanted,
+  { wanted, hasStore, hasStored }: KnownSoFar,
   host: Host,
 ): Promise<Found> {
   const { options, uses, isSet } = search;
@@ -143,14 +147,18 @@ async function chooseAmongKnown(
   const mayLackSecrets = uses.repository === 'finds' && (options['storageProvider'] !== 'Local' || hasStored);
   const mayNeedMore =
     mayLackSecrets || uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
+  // Skip the search if it could add nothing that the command needs.
   if (areEndpointsEnough || !(needsStore || needsName || mayNeedMore)) return {};
 
-  const { clusters, isComplete } = await knownFor(search, host, { withFleet: !hasStore && (needsStore || needsEtcd) });
+  const { clusters, isComplete } = await listKnownFor(search, host, {
+    withFleet: !hasStore && (needsStore || needsEtcd),
+  });
   const inStore = clusters.filter(({ store }) => !hasStore || isSameStore(store, options));
   const choose = async (among: KnownCluster[]): Promise<KnownCluster[]> =>
     wanted === undefined ? await filterByEndpoints(among, search, host) : among.filter((one) => one.name === wanted);
   const candidates = await choose(inStore);
   const [first] = candidates;
+  // No running daemon matches. Stopped daemons are tried only if nothing else identifies the backups.
   if (first === undefined) {
     const triesStoppedDaemons =
       !hasStore && !hasStored && isComplete && (uses.repository === 'finds' || (needsEtcd && name !== undefined));
@@ -165,21 +173,21 @@ async function chooseAmongKnown(
     }
     return {};
   }
+  // A single match is used, unless the list is incomplete and nothing else confirms that it is the right cluster.
   if (candidates.length === 1 && (isComplete || hasStore || name !== undefined)) return { cluster: first };
+  // A command that shows all clusters can use several matches if one daemon or one NATS server has them all.
   const isOneDaemon = first.stateDir !== undefined && candidates.every(({ stateDir }) => stateDir === first.stateDir);
   if (uses.fleet === 'all-clusters' && uses.etcd !== 'alone' && isOneDaemon) return { stateDir: first.stateDir };
   const isOneNats = first.nats !== undefined && candidates.every(({ nats }) => isDeepStrictEqual(nats, first.nats));
   if (uses.fleet === 'all-clusters' && uses.takesNats === true && isOneNats) return { nats: first.nats };
+  // Otherwise the choice is ambiguous. That is an error unless the command only reads etcd or needs nothing from the cluster.
   const ambiguity = several(candidates);
   if (needsStore || needsName || (needsEtcd && uses.writes === 'etcd')) throw new UsageError([ambiguity]);
   if (needsEtcd) host.tell(inOneLine(ambiguity));
   return {};
 }
 
-/**
- * Keeps only the clusters whose configured etcd matches --endpoints, so that a command never uses one cluster's backups with another
- * cluster's etcd.
- */
+/** Keeps only the clusters whose etcd matches --endpoints, so that one cluster's backups are never used with another's etcd. */
 async function filterByEndpoints(
   clusters: KnownCluster[],
   { options, uses }: ClusterSearch,
@@ -187,14 +195,12 @@ async function filterByEndpoints(
 ): Promise<KnownCluster[]> {
   const endpoints = options['endpoints'] as string[] | undefined;
   if (endpoints === undefined || uses.etcd === undefined || clusters.length === 0) return clusters;
-  const same = await (await import('./same-etcd.ts')).repositoriesOf({ endpoints }, clusters, host);
-  return same.length === 0 && (uses.etcd === 'alone' || uses.checksCluster === true) ? clusters : same;
+  const matching = await (await import('./same-etcd.ts')).repositoriesOf({ endpoints }, clusters, host);
+  // Without a match, keep all clusters for a command that needs no backups, or that checks the cluster's identity itself.
+  return matching.length === 0 && (uses.etcd === 'alone' || uses.checksCluster === true) ? clusters : matching;
 }
 
-/**
- * Finds the repository in which to store a safety backup before a command changes etcd. This function is called if the user gave only etcd
- * endpoints.
- */
+/** Finds the repository for the safety backup of a command that changes etcd, if the user gave only etcd endpoints. */
 export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Found> {
   const { options, isSet } = search;
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
@@ -203,29 +209,29 @@ export async function findByEtcd(search: ClusterSearch, host: Host): Promise<Fou
   const etcd = { endpoints: options['endpoints'] as string[], readId: () => liveClusterId(options) };
   const isWanted = ({ name, store }: KnownCluster): boolean =>
     (!isSet('clusterName') || name === options['clusterName']) && (!isStoreSet || isSameStore(store, options));
-  const { clusters } = await knownFor(search, host, { withFleet: false });
+  const { clusters } = await listKnownFor(search, host, { withFleet: false });
   const known = clusters.length > 0 ? clusters : await listStopped(host);
   const [cluster] = await repositoriesOf(etcd, known.filter(isWanted), host);
+  // If no daemon backs up this etcd and no name is given, look for it among the repositories in the store.
   if (cluster !== undefined || isSet('clusterName')) return { cluster };
   const stored = await storedClusters(options, host);
-  const located = stored.map((one) => ({ one, name: one.name, store: { ...options, ...one.store } }));
-  return (await repositoriesOf(etcd, located, host))[0]?.one ?? {};
+  const storedWithOptions = stored.map((one) => ({ one, name: one.name, store: { ...options, ...one.store } }));
+  return (await repositoriesOf(etcd, storedWithOptions, host))[0]?.one ?? {};
 }
 
-/**
- * Returns whether the command finds its cluster by asking the fleet or daemon itself. A standby daemon runs no NATS server and cannot be
- * asked.
- */
+/** Returns whether the command finds its cluster by asking the fleet or daemon. A standby runs no NATS server, and cannot be asked. */
 export function isLeftToFleet({ options: { nats, stateDir }, uses }: Omit<ClusterSearch, 'isSet'>): boolean {
   if (uses.fleet === undefined) return false;
   if (nats !== undefined) return true;
   if (uses.fleet !== 'all-clusters' || typeof stateDir !== 'string') return false;
   if (uses.etcd !== 'alone') return true;
+  // A command that can work on etcd alone does so if the daemon has a single cluster and cannot be asked.
   const record = readDaemonRecord(stateDir);
   return record?.clusters.length !== 1 || (!record.hasEnded && existsSync(join(stateDir, 'nats.json')));
 }
 
-async function knownFor(
+/** Lists the known clusters. With `withFleet`, a fleet or daemon that the user has named is the only one that is asked. */
+async function listKnownFor(
   { options, isSet }: ClusterSearch,
   host: Host,
   scope: { withFleet: boolean },

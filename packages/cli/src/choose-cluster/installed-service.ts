@@ -35,6 +35,7 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const isLocal = options['storageProvider'] === 'Local';
   if (isLocal && !containsRepository(String(options['bucket']), name)) return [];
   const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
+  // The flags for server-side encryption become the field `configuredSse`. The remaining flags locate the store.
   const {
     clusterName: _,
     storeSse: mode,
@@ -56,10 +57,7 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   ];
 }
 
-/**
- * Returns the clusters of etcd-ops-up.service, whether or not it runs.
- * @throws UsageError for a wrong setting; EtcdOpsError CONFIG_INVALID.
- */
+/** Returns the clusters of etcd-ops-up.service, whether or not it runs. */
 export async function clustersOfUpService({ settings, state }: ServiceFolders): Promise<KnownCluster[]> {
   const file = join(settings, 'clusters.yaml');
   const environment = readVariables(join(settings, 'up.env'));
@@ -81,6 +79,7 @@ function storeVariables(environment: Record<string, string>): Record<string, str
 
 /** Resolves the relative paths in a service's options against its working directory. */
 function withAbsolutePaths(options: Options, directory: string): Options {
+  // A flag takes a path if the shell completes file names for it. The bucket is a path only for a local store.
   const isPath = ({ key, flag }: ReturnType<typeof flagsOf>[number]): boolean =>
     key === 'bucket' ? options['storageProvider'] === 'Local' : flag.completes !== undefined || flag.value === 'files';
   const absolute = (path: unknown): unknown =>

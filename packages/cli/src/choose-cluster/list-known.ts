@@ -49,10 +49,10 @@ export async function listKnown(
   { withFleet, stateDir }: { withFleet: boolean; stateDir?: string | undefined },
 ): Promise<KnownClusters> {
   // The etcd-ops pod on a control-plane host uses the same state directory as the deb and RPM packages.
-  const recorded = [stateDir ?? [], host.service.state].flat().filter((one) => readDaemonRecord(one) !== undefined);
-  const daemons = registeredDaemons(host.environment).map(sourceOf);
-  const others = recorded.map((one) => sourceOf({ stateDir: one }));
-  const local = await readAll([...daemons, ...installedServices(host.service), ...others], host);
+  const recordedDirs = [stateDir ?? [], host.service.state].flat().filter((one) => readDaemonRecord(one) !== undefined);
+  const registered = registeredDaemons(host.environment).map(daemonSource);
+  const others = recordedDirs.map((one) => daemonSource({ stateDir: one }));
+  const local = await readAll([...registered, ...installedServices(host.service), ...others], host);
   const options = withFleet && local.clusters.length === 0 ? fleetOfEnvironment(host) : undefined;
   if (options === undefined) return local;
   const fleet = await readAll([{ name: 'ETCD_OPS_NATS_URL', read: () => askFleet({ options }) }], host);
@@ -60,10 +60,10 @@ export async function listKnown(
 }
 
 export async function listStopped(host: Host): Promise<KnownCluster[]> {
-  return (await readAll(stoppedDaemons(host.environment).map(sourceOf), host)).clusters;
+  return (await readAll(stoppedDaemons(host.environment).map(daemonSource), host)).clusters;
 }
 
-function sourceOf(daemon: {
+function daemonSource(daemon: {
   stateDir: string;
   nats?: NatsAccess | undefined;
   identityFiles?: FleetAddress['identityFile'];
@@ -91,6 +91,7 @@ function installedServices(folders: ServiceFolders): Source[] {
   return sources;
 }
 
+/** Returns the NATS options that the environment variables set, or undefined if they name no server. */
 export function fleetOfEnvironment({ environment }: Host): NatsOptions | undefined {
   const flags = flagsOf({ flags: { ...natsFlags, ...natsOpsFlags } });
   const { options } = resolveOptions({ flags, given: [], environment, file: [], read: readValue });
@@ -101,6 +102,7 @@ function ownsFolder(path: string): boolean {
   return existsSync(path) && statSync(path).uid === process.getuid?.();
 }
 
+/** Reads all sources. A source that fails causes a note, and marks the list as incomplete. */
 async function readAll(sources: readonly Source[], { tell, service }: Host): Promise<KnownClusters> {
   const found = new Map<string, KnownCluster>();
   let isComplete = true;

@@ -61,10 +61,7 @@ export interface Target extends AsyncDisposable {
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
 
-/**
- * Groups of related options. If the user sets one option of a group, no option of that group is filled in from the settings of a daemon,
- * service or fleet.
- */
+/** Groups of related options. If the user sets one option of a group, none of that group is taken from a daemon, service or fleet. */
 const ETCD_GROUPS = [
   ['cacert', 'insecureSkipTlsVerify'],
   ['cert', 'key'],
@@ -86,12 +83,13 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   const search = { options: call.options, uses, isSet: (key: string) => settings.has(key) };
   const isNamedByEtcdctl =
     uses.repository === undefined && !settings.has('clusterName') && etcdctlEndpoints(host.environment) !== undefined;
+  // A command that works on etcd alone needs no search if etcdctl's environment variables name that etcd.
   let found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(search, host);
-  let options = withFound(command, search, found);
+  let options = withFoundCluster(command, search, found);
   let variablesNote: LocalizedText | undefined;
   const tellUsed = (line: string): void => void (variablesNote = { en: line, zh: line });
   if (uses.etcd !== undefined) {
-    options = await withVariables({ ...search, options }, found.cluster, { ...host, tellUsed });
+    options = await withEtcdctlEnvironment({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
   // The etcd user in the saved backup settings is never used to write keys. Writing is allowed with a user that the operator chose through
   // --user or etcdctl's environment variables.
@@ -106,16 +104,18 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
     ));
   }
   options = await withWorkingEndpoints({ ...search, options }, found.cluster, host);
+  // If only the endpoints are known, find the repository of that etcd, for a safety backup or for its recorded members.
   const knowsOnlyEndpoints =
     options['endpoints'] !== undefined && (found.cluster ?? found.name ?? options['nats']) === undefined;
   if ((uses.backsUpFirst === true || uses.asksRecordedMembers === true) && knowsOnlyEndpoints) {
     found = await findByEtcd({ ...search, options }, host);
-    options = withFound(command, { ...search, options }, found);
+    options = withFoundCluster(command, { ...search, options }, found);
   }
 
+  // The found cluster is announced only if it has changed where the command goes.
   const hasFilledInTarget = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== call.options[key]);
   const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
-  const target = isTargetShown ? await nameTarget(options, uses) : undefined;
+  const target = isTargetShown ? await describeFinalTarget(options, uses) : undefined;
   for (const line of preamble(
     { variables: variablesNote, found: hasFilledInTarget ? found : {}, target },
     { options, uses },
@@ -148,6 +148,7 @@ async function withWorkingEndpoints(
   host: Host,
 ): Promise<Options> {
   const isPlainClient = uses.fleet === undefined && (uses.etcd === 'alone' || uses.writesAsUser === true);
+  // The endpoints are compared by identity, so this applies only if they were taken from the known cluster.
   if (!isPlainClient || known === undefined || options['endpoints'] !== known.etcd['endpoints']) return options;
   const { findWorkingEndpoints } = await import('./same-etcd.ts');
   return { ...options, endpoints: await findWorkingEndpoints(known, options, host) };
@@ -157,7 +158,7 @@ async function withWorkingEndpoints(
  * Describes the command's target. For a cluster of a fleet, it asks the fleet for the store. A failure of that request is ignored here,
  * because the command reports it later.
  */
-async function nameTarget(options: Options, uses: Uses): Promise<LocalizedText | undefined> {
+async function describeFinalTarget(options: Options, uses: Uses): Promise<LocalizedText | undefined> {
   if (uses.writes !== 'repository' || !isLeftToFleet({ options, uses })) return describeTarget(options, uses);
   const clusters = await askFleet({ options }).catch(() => []);
   const known = clusters.find(({ name }) => name === options['clusterName']);
@@ -177,6 +178,7 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
   }
   const name = (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER;
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, name));
+  // `reachOfRecord` returns the options that connect to the recorded etcd, or undefined if that is not safe.
   const reach = recorded && reachOfRecord(recorded, options);
   if (recorded !== undefined && reach === undefined) {
     const flag = shellLine(['--endpoints', recorded.endpoints.join(',')]);
@@ -204,35 +206,36 @@ function refuseAsOfWithFleet({ fleet }: Uses, options: Options): void {
 }
 
 /** Fills the options that the user did not set from the cluster that was found: store, name, private keys, state directory and NATS. */
-function withFound(command: Command, { options, uses, isSet }: ClusterSearch, found: Found): Options {
+function withFoundCluster(command: Command, { options, uses, isSet }: ClusterSearch, found: Found): Options {
   const { cluster, name, stateDir, nats } = found;
   const directory = cluster?.stateDir ?? stateDir;
-  const isUsable = (path: string | undefined): boolean =>
+  // A command that needs a running daemon gets the state directory only if it has the daemon's connection file.
+  const isUsableStateDir = (path: string | undefined): boolean =>
     uses.needsRunningDaemon !== true ||
     (uses.fleet !== undefined && path !== undefined && existsSync(join(path, 'nats.json')));
   const hasOwnCredentials = STORE_CREDENTIALS.some(isSet) || (isSet('bucket') && hasStoreKeys());
-  const known = {
+  const foundOptions = {
     ...cluster?.store,
     // The store credentials that the user gave must not be mixed with those from the settings of the daemon, service or fleet.
     ...(hasOwnCredentials ? Object.fromEntries(STORE_CREDENTIALS.map((key) => [key, undefined])) : {}),
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
-    stateDir: isUsable(directory) ? directory : undefined,
+    stateDir: isUsableStateDir(directory) ? directory : undefined,
     ...(uses.takesNats === true ? (cluster?.nats ?? nats) : {}),
   };
-  const isUnset = ([key, value]: [string, unknown]): boolean =>
+  const mayFillIn = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
   // For `etcd-ops cluster`, only the state directory is filled in. That command's store and name flags describe the cluster to add or
   // remove, so they must not be filled in from another cluster.
   const offered =
     uses.fleet === 'all-clusters' && (uses.repository ?? uses.etcd) === undefined
-      ? { stateDir: known.stateDir }
-      : known;
+      ? { stateDir: foundOptions.stateDir }
+      : foundOptions;
   if (cluster?.variables !== undefined) offerStoreVariables(cluster.variables);
   const completed: Record<string, unknown> = {
     ...(cluster?.offsite && { offsite: cluster.offsite }),
     ...options,
-    ...Object.fromEntries(Object.entries(offered).filter(isUnset)),
+    ...Object.fromEntries(Object.entries(offered).filter(mayFillIn)),
     ...found.store,
   };
   // This command accepts --nats only to look up the cluster. The lookup is finished, so the option is removed.
@@ -244,7 +247,7 @@ function withFound(command: Command, { options, uses, isSet }: ClusterSearch, fo
  * Adds the settings from etcdctl's environment variables. The module that reads these variables imports the store clients, which are slow
  * to load. It is therefore loaded only if one of the variables is set.
  */
-async function withVariables(
+async function withEtcdctlEnvironment(
   { options, uses }: ClusterSearch,
   known: KnownCluster | undefined,
   host: Host & { tellUsed: (line: string) => void },
@@ -252,12 +255,14 @@ async function withVariables(
   const { environment, tell, tellUsed } = host;
   const isAskedOfFleet = uses.fleet !== undefined && options['nats'] !== undefined;
   const isAskedOfDaemon = uses.etcd === 'alone' && uses.fleet !== undefined && options['stateDir'] !== undefined;
-  const isManaged = isAskedOfFleet || (isAskedOfDaemon && known === undefined);
+  const asksServices = isAskedOfFleet || (isAskedOfDaemon && known === undefined);
   if (!Object.keys(environment).some((name) => name.startsWith('ETCDCTL_'))) return options;
-  if (isManaged && options['endpoints'] === undefined) return options;
+  // The services know their own etcd, so the variables matter only if the user has also given endpoints.
+  if (asksServices && options['endpoints'] === undefined) return options;
   const { withEtcdctlReach, withEtcdctlVariables } = await import('../daemon/etcdctl-variables.ts');
   const context = { environment, tellUsed, tell: (line: string) => tell({ en: line, zh: line }) };
-  if (isManaged || (uses.etcd === 'alone' && known === undefined)) return withEtcdctlReach(options, context);
+  // Without a repository there is nothing to check the variables against, and `withEtcdctlReach` uses them as they are.
+  if (asksServices || (uses.etcd === 'alone' && known === undefined)) return withEtcdctlReach(options, context);
   try {
     return await withEtcdctlVariables(options as Parameters<typeof withEtcdctlVariables>[0], context);
   } catch (error) {
@@ -283,12 +288,13 @@ function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses
   if (!ownsEndpoints(known, endpoints)) return options;
   const isUnset = (key: string): boolean => !isSet(key) && (options[key] === undefined || options[key] === false);
   const isMissingFile = (key: string): boolean => key.endsWith('File') && isMissing(String(etcd[key]));
-  const keys = ETCD_GROUPS.filter((group) => group.every(isUnset))
+  // Take a group of settings only if the user has set none of them, and all its files exist.
+  const usableGroups = ETCD_GROUPS.filter((group) => group.every(isUnset))
     .map((group) => group.filter((key) => etcd[key] !== undefined))
     .filter((group) => !group.some(isMissingFile));
   const insecureTransport =
     etcd['insecureTransport'] === false && !isSet('insecureTransport') ? ['insecureTransport'] : [];
-  const taken = [...keys.flat(), ...insecureTransport].map((key) => [key, etcd[key]]);
+  const taken = [...usableGroups.flat(), ...insecureTransport].map((key) => [key, etcd[key]]);
   const isOfFleet = known.fleet !== undefined && options['endpoints'] === undefined;
   return { ...options, ...Object.fromEntries(taken), endpoints, ...(isOfFleet && { areEndpointsBorrowed: true }) };
 }

@@ -23,12 +23,15 @@ export async function repositoriesOf<One extends Repository>(
   repositories: readonly One[],
   host: StoreHost,
 ): Promise<One[]> {
-  const direct = repositories.filter(({ etcd }) => sharesAddress(endpoints, (etcd?.['endpoints'] ?? []) as string[]));
-  if (direct.length > 0) return direct;
+  const byEndpoints = repositories.filter(({ etcd }) =>
+    sharesAddress(endpoints, (etcd?.['endpoints'] ?? []) as string[]),
+  );
+  if (byEndpoints.length > 0) return byEndpoints;
   const records: (RecordedEtcd | undefined)[] = [];
   for (const repository of repositories) records.push(await loadRecordedEtcd(repository, host));
-  const ofMember = repositories.filter((_, index) => sharesAddress(endpoints, records[index]?.endpoints ?? []));
-  if (ofMember.length > 0 || records.every((record) => record?.clusterId === undefined)) return ofMember;
+  const byMember = repositories.filter((_, index) => sharesAddress(endpoints, records[index]?.endpoints ?? []));
+  // etcd is asked for its id only if some repository has an id to compare with.
+  if (byMember.length > 0 || records.every((record) => record?.clusterId === undefined)) return byMember;
   const id = await readId?.();
   return repositories.filter((_, index) => id !== undefined && records[index]?.clusterId === id);
 }

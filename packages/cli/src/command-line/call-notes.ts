@@ -35,6 +35,7 @@ export function variablesForFlags(environment: Environment): string[] {
 
 /** Returns the notes about individual settings, such as the exact time that `10m` means, or the warning for an unsafe flag. */
 export function notesOnSettings({ options, settings }: ResolvedOptions): LocalizedText[] {
+  // `origin` names the flag, variable or line that set the option. Each setting gets at most one note.
   return [...settings.values()].flatMap(({ named: { key, flag }, origin, written, time }) => {
     if (time !== undefined) return understoodTime(`${origin} "${written}"`, time, options) ?? [];
     if (flag.kind === 'unneeded') {
@@ -51,12 +52,12 @@ export function notesOnSettings({ options, settings }: ResolvedOptions): Localiz
 
 /** Finds environment variables that look misspelt. Other unknown variables are ignored, because a service or a script may use them. */
 export async function misspeltVariables(environment: Environment, flags: readonly NamedFlag[]): Promise<string[]> {
-  const own = new Set(flags.flatMap(variablesOf));
-  const foreign = variablesForFlags(environment).filter((name) => !own.has(name));
+  const ofThisCommand = new Set(flags.flatMap(variablesOf));
+  const others = variablesForFlags(environment).filter((name) => !ofThisCommand.has(name));
   // Return early, because indexing the flags of all commands takes as long as reading a small repository.
-  if (foreign.length === 0) return [];
-  const known = new Set(COMMANDS.flatMap(flagsOf).flatMap(variablesOf));
-  const unknown = foreign.filter((name) => !known.has(name));
+  if (others.length === 0) return [];
+  const ofAnyCommand = new Set(COMMANDS.flatMap(flagsOf).flatMap(variablesOf));
+  const unknown = others.filter((name) => !ofAnyCommand.has(name));
   if (unknown.length === 0) return [];
   const { nearestVariable } = await import('../options/unknown-names.ts');
   return unknown.flatMap((name) => {

@@ -38,6 +38,7 @@ export async function readCommandLine(
   const { given, helpAsked, ...line } = readArguments(args, flags);
   if (helpAsked !== undefined) return { kind: 'help', detail: helpAsked, action: line.positional[0] };
   const problems = [...line.problems, ...(await describeUnknownFlags(line.unknown, command))];
+  // For a command such as `at`, the words after `--` are a program to run, and are not arguments of the command itself.
   const program = command.runsProgram === true ? line.behindDashes : undefined;
   const positional = line.positional.slice(0, line.positional.length - (program?.length ?? 0));
   const argument = readPositional(command, positional, problems);
@@ -72,11 +73,12 @@ export async function completeCall(
   const reader = await loadValueReader(call.settings.size > 0 || file.length > 0);
   const resolved = completeSettings(call.settings, { flags, file, ...reader });
   const { options, settings } = resolved;
-  const ofCommand = command.check?.({ options, argument, given, environment, file, ...reader }) ?? [];
+  const commandProblems = command.check?.({ options, argument, given, environment, file, ...reader }) ?? [];
   const locations = await splitLocations(resolved);
-  const problems = [...earlierProblems, ...resolved.problems, ...ofCommand, ...locations.problems];
+  const problems = [...earlierProblems, ...resolved.problems, ...commandProblems, ...locations.problems];
   if (problems.length > 0) throw new UsageError(problems);
 
+  // --config has already been applied, and is not an option for the command itself.
   if (readsConfigFile(command)) delete options['config'];
   const notes = [...notesOnSettings(resolved), ...locations.warnings, ...replacedValueNotes(given)];
   return {
@@ -91,6 +93,7 @@ export async function completeCall(
 function describeFile({ path, role, daemonStateDir }: SavedSettings, settings: Settings): SavedOptions {
   const options: SavedOptions = { configPath: path };
   if (daemonStateDir !== undefined) options.daemonStateDir = daemonStateDir;
+  // Only a file that `init` wrote has a role.
   if (role === undefined) return options;
   const savedByInit = [...settings].filter(([, { source }]) => source === 'file').map(([key]) => key);
   return { ...options, savedByInit, isOfWorkstation: role === 'workstation' };

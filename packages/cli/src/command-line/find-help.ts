@@ -10,6 +10,7 @@ import { commandForWord, formsOf } from '../options/near-misses.ts';
  * arguments for `help`. The whole phrase is tried first, then each word in turn, and last the parts of hyphenated words.
  */
 export function findHelp(typed: readonly string[]): string[] | undefined {
+  // Reduce a link to the page's name: `docs/operations/retention.md#rules` becomes `retention`.
   const words = typed.map((word) => word.toLowerCase().replaceAll(/^.*\/|\.md(?:#.*)?$/g, ''));
   return (
     [words.join('-'), ...words].flatMap(formsOf).map(pageOfWord).find(Boolean) ??
@@ -24,11 +25,13 @@ export function findHelp(typed: readonly string[]): string[] | undefined {
 
 function pageOfWord(word: string): string[] | undefined {
   if (isTopic(word) || isCommand(word)) return [word];
-  const call = commandForWord(word);
+  // The suggestion is a command line without `etcd-ops`, such as `help storage` or `init --rotate-key`.
+  const suggestedCall = commandForWord(word);
   // The `-h` page of `init` does not list this flag, so show the topic instead.
-  if (call?.includes('--rotate-key')) return ['rotation'];
-  if (call?.includes('--')) return [...call.split(' ', 1), '--all'];
-  return call?.replace(/^help /, '').split(' ');
+  if (suggestedCall?.includes('--rotate-key')) return ['rotation'];
+  // A suggestion with a flag needs the command's full help, which lists all flags.
+  if (suggestedCall?.includes('--')) return [...suggestedCall.split(' ', 1), '--all'];
+  return suggestedCall?.replace(/^help /, '').split(' ');
 }
 
 function pageOfFlag(name: string): string[] | undefined {

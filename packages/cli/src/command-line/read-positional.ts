@@ -10,10 +10,11 @@ export function readPositional(
 ): string | undefined {
   const { argument } = command;
   const first = argument && positional[0];
-  const strays = argument === undefined ? positional : positional.slice(1 + (argument.more ?? 0));
-  if (command.runsProgram === true && strays.length > 0) {
+  // `argument.more` is how many further words the command accepts after its argument.
+  const surplus = argument === undefined ? positional : positional.slice(1 + (argument.more ?? 0));
+  if (command.runsProgram === true && surplus.length > 0) {
     problems.push({
-      message: { en: `Unexpected argument "${strays[0]}"`, zh: `命令行上有多余的 "${strays[0]}"` },
+      message: { en: `Unexpected argument "${surplus[0]}"`, zh: `命令行上有多余的 "${surplus[0]}"` },
       remedy: {
         en: `Put -- before the program, and quote a time that contains spaces: etcd-ops ${command.name} 'yesterday 14:00' -- kubectl get pods.`,
         zh: `请在程序之前写 --，并给含空格的时间加上引号：etcd-ops ${command.name} '昨天 14:00' -- kubectl get pods。`,
@@ -21,10 +22,10 @@ export function readPositional(
     });
     return first;
   }
-  for (const stray of strays) {
+  for (const word of surplus) {
     problems.push({
-      message: { en: `Unexpected argument "${stray}"`, zh: `命令行上有多余的 "${stray}"` },
-      remedy: withSuggestion(strays.length === 1 ? suggestCall(command, stray) : undefined, {
+      message: { en: `Unexpected argument "${word}"`, zh: `命令行上有多余的 "${word}"` },
+      remedy: withSuggestion(surplus.length === 1 ? suggestCall(command, word) : undefined, {
         en: `Put each value directly after its flag. \`etcd-ops ${command.name} -h\` shows examples.`,
         zh: `值应跟在参数之后；示例见 \`etcd-ops ${command.name} -h\`。`,
       }),

@@ -24,18 +24,20 @@ complete -o filenames -o bashdefault -F _etcd_ops etcd-ops
 `.trimEnd();
 }
 
+/** Returns the `case` branch of one command. It completes the value of the previous flag, or else a flag or the argument. */
 function commandCase(command: Command): string {
   const flags = completedFlags(flagsOf(command));
-  const values = flags.flatMap(valueCase);
+  const valueCases = flags.flatMap(valueCase);
   const words = [...flags.flatMap(longSpellings), '--help', '--help-all'];
   const { choices = [], completes } = command.argument ?? {};
   const argument = completes === 'file' ? '-f' : `-W '${choices.join(' ')}'`;
   return `    ${command.name})
       case $previous in
-${[...values, `        *) case $word in -*) COMPREPLY=($(compgen -W '${words.join(' ')}' -- "$word")) ;; *) COMPREPLY=($(compgen ${argument} -- "$word")) ;; esac ;;`].join('\n')}
+${[...valueCases, `        *) case $word in -*) COMPREPLY=($(compgen -W '${words.join(' ')}' -- "$word")) ;; *) COMPREPLY=($(compgen ${argument} -- "$word")) ;; esac ;;`].join('\n')}
       esac ;;`;
 }
 
+/** Returns the branch that completes a flag's value. In `compgen`, -W offers words, -f files and -d directories. */
 function valueCase({ name, flag }: NamedFlag): string[] {
   if (flag.kind === 'boolean') return [];
   const patterns = [

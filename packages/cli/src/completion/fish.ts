@@ -16,6 +16,7 @@ const FIRST_WORD_FUNCTION = `function __etcd_ops_first_word
   test -z "$argv[1]"
 end`;
 
+/** Returns the completion script for fish. In `complete`, -n is a condition, -a lists values, and -f or -F turns file names off or on. */
 export function fishCompletion(commands: readonly Command[]): string {
   return [
     '# fish completion of etcd-ops; save it as ~/.config/fish/completions/etcd-ops.fish',
@@ -49,6 +50,7 @@ function flagLines({ name, flag }: NamedFlag, condition: string): string[] {
       `complete -c etcd-ops ${condition} -l no-${name} -d ${quote(`not: ${flag.en}`)}`,
     ];
   }
+  // -r means that the flag requires a value, and -x means -r without file names.
   const values =
     flag.choices !== undefined
       ? ` -x -a ${quote(flag.choices.join(' '))}`

@@ -3,6 +3,7 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
 import { completedFlags } from './completed-flags.ts';
 
+/** Returns the completion script for zsh. */
 export function zshCompletion(commands: readonly Command[]): string {
   return `#compdef etcd-ops
 # zsh completion of etcd-ops; save it as _etcd-ops in a folder of $fpath, or: source <(etcd-ops completion zsh)
@@ -37,11 +38,13 @@ function commandCase(command: Command): string {
   return `        ${command.name}) _arguments ${specs.join(' \\\n          ')} ;;`;
 }
 
+/** Returns the `_arguments` specs of a flag, such as `--output=[help]:format:(table json)`. A leading `*` allows repetition. */
 function flagSpecs({ name, flag }: NamedFlag): string[] {
   const description = `[${escapeBrackets(flag.en)}]`;
   if (flag.kind === 'boolean') {
     return [quote(`--${name}${description}`), quote(`--no-${name}[not: ${escapeBrackets(flag.en)}]`)];
   }
+  // The action completes the value. A single space offers nothing.
   const action =
     flag.choices !== undefined
       ? `(${flag.choices.join(' ')})`

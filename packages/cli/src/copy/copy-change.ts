@@ -19,6 +19,7 @@ import { storeSpec } from '../store/store-spec.ts';
 export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, given: CallOptions): Promise<void> {
   const options = given as ChosenStoreOptions;
   const { offsite, destination, clusterName: cluster } = options;
+  // A command that worked on a secondary store (--destination) has changed nothing in the primary store.
   if (offsite === undefined || destination !== undefined) return;
   const isBackup = change === 'backup';
   using cancel = cancelOnSignal();
@@ -36,14 +37,16 @@ export async function copyChange(change: NonNullable<Uses['copiesOffsite']>, giv
       signal: cancel.signal,
     });
   });
+  // The copy has succeeded, but may have skipped damaged objects.
   if (!(outcome instanceof EtcdOpsError)) {
-    const [key] = [...outcome.damaged.map((one) => one.key), ...outcome.differing];
-    if (key === undefined || given['output'] === 'json') return;
+    const [skippedKey] = [...outcome.damaged.map((one) => one.key), ...outcome.differing];
+    if (skippedKey === undefined || given['output'] === 'json') return;
     return say({
-      en: `WARNING: The off-site copy skipped ${key}, which is damaged in one of the stores. Run \`etcd-ops copy\` to list all damaged objects.`,
-      zh: `警告：异地复制跳过了 ${key}，它在其中一个存储中已损坏。copy 命令会列出所有此类对象。`,
+      en: `WARNING: The off-site copy skipped ${skippedKey}, which is damaged in one of the stores. Run \`etcd-ops copy\` to list all damaged objects.`,
+      zh: `警告：异地复制跳过了 ${skippedKey}，它在其中一个存储中已损坏。copy 命令会列出所有此类对象。`,
     });
   }
+  // The copy has failed. With JSON output, the error of a backup is reported on its own.
   if (given['output'] !== 'json' || !isBackup) {
     say({
       en: 'WARNING: This change has only reached the primary store. The daemon copies it to the off-site store later. To copy it now, run `etcd-ops copy`.',

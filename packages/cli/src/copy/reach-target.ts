@@ -27,10 +27,15 @@ export async function reachTarget(
   source: StoreSpec,
 ): Promise<StoreSpec> {
   const toWithSaved = withSavedConnection(to, primary);
-  const saved = toWithSaved && storeSpec(toWithSaved, 'to-');
-  if (saved !== undefined && (storeLocationKey(saved) !== storeLocationKey(source) || to.storeEndpoint !== undefined)) {
-    const failure = await probe(saved, to.clusterName);
-    if (failure === undefined) return saved;
+  const savedSpec = toWithSaved && storeSpec(toWithSaved, 'to-');
+  // Try the saved settings first, unless they only lead back to the source store and the user has named no endpoint.
+  if (
+    savedSpec !== undefined &&
+    (storeLocationKey(savedSpec) !== storeLocationKey(source) || to.storeEndpoint !== undefined)
+  ) {
+    const failure = await probe(savedSpec, to.clusterName);
+    if (failure === undefined) return savedSpec;
+    // Fall back to the defaults only if the bucket may be on another server. An explicit endpoint rules that out for a missing bucket.
     if (failure.code !== 'STORE_NO_BUCKET' && failure.code !== 'STORE_DENIED') throw withTargetFlags(failure);
     if (failure.code === 'STORE_NO_BUCKET' && to.storeEndpoint !== undefined) throw withTargetFlags(failure);
     const { en, zh } = failureLine(failure);
@@ -69,10 +74,12 @@ export function withSavedConnection(
   // The source may be the local directory that held the backups before they moved to the saved bucket.
   const isFromFolder = primary.storageProvider === 'Local' && primary.savedByInit?.includes('bucket') === false;
   const isSameProvider = to.storageProvider === primary.storageProvider || isFromFolder;
+  // `auto` and false are the defaults of flags, so they must not override the saved settings.
   const given = Object.entries(to).filter(([, value]) => value !== 'auto' && value !== false);
   return isSameProvider ? { ...to, ...saved, ...Object.fromEntries(given) } : undefined;
 }
 
+/** Lists a small directory of the store. Returns the error, or undefined if the store can be accessed. */
 async function probe(spec: StoreSpec, cluster: string): Promise<EtcdOpsError | undefined> {
   return await orError(async () => {
     await using store = await openGivenStore(spec);
@@ -81,6 +88,7 @@ async function probe(spec: StoreSpec, cluster: string): Promise<EtcdOpsError | u
   });
 }
 
+/** Rewrites the flags in the error's remedy for the target: `--bucket` becomes `--to-bucket`. */
 function withTargetFlags(error: EtcdOpsError): EtcdOpsError {
   const { code, message, facts, cause, retriable } = error;
   const remedy = (surface: Surface): LocalizedText => {

@@ -58,10 +58,11 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   using cancel = cancelOnSignal();
   await using source = await openGivenStore(specs.source, options);
   await using target = await openGivenStore(specs.target);
-  using line = new ProgressLine(process.stderr, options.progress);
-  line.begin('copy');
+  using progressLine = new ProgressLine(process.stderr, options.progress);
+  progressLine.begin('copy');
   const startedMs = performance.now();
   const report = await paced(async () =>
+    // `replicate` updates the off-site copy. Only it uses `destination`.
     (offsite === undefined ? copyRepository : replicate)({
       destination: OFFSITE,
       source,
@@ -76,14 +77,14 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       signal: cancel.signal,
       bytesPerSecondMax: bandwidth,
       onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
-        line.update('copy', bytes, bytesTotal, `${objects}/${objectsTotal}`),
+        progressLine.update('copy', bytes, bytesTotal, `${objects}/${objectsTotal}`),
     }),
   );
-  line.clear();
+  progressLine.clear();
   const locations = { from: source.description, to: target.description };
   const hasBackups = !dryRun && report.copied.objects + report.present.objects > 0;
   const restoreHint = hasBackups && { restoreCommand: restoreCommand(specs.target, options, processEnvironment()) };
-  emit(report, { ...locations, ...restoreHint, durationMs: Math.round(performance.now() - startedMs) }, options);
+  emitReport(report, { ...locations, ...restoreHint, durationMs: Math.round(performance.now() - startedMs) }, options);
 }
 
 async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {
@@ -106,8 +107,7 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   const to = { ...(uploads as Partial<UploadOptions>), ...repositoryOf(options, { clusterName, bucket: toBucket }) };
   const source = await chosenStoreSpec(sourceOptions);
   const specs = { source, target: await reachTarget(to, options, source) };
-  // With --store-as-of, a versioned bucket may be copied onto itself. Such a copy brings back the objects that were deleted since that
-  // time.
+  // With --store-as-of, a versioned bucket may be copied onto itself, which brings back the objects that were deleted since then.
   if (options.storeAsOf === undefined && storeLocationKey(specs.source) === storeLocationKey(specs.target)) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'The source and the target are the same location', zh: '源与目标是同一位置' },
@@ -130,7 +130,8 @@ function scopeOf({ snapshot, newest, since, allowOlder }: CopyOptions): CopyScop
   return newest ? { kind: 'newest', allowOlder } : { kind: 'all' };
 }
 
-function emit(
+/** Prints the report, and then throws if an object differs in the target or is damaged in the source. */
+function emitReport(
   report: CopyReport,
   facts: { from: string; to: string; durationMs: number; restoreCommand?: string },
   { output, dryRun, identityFile }: CopyOptions,
@@ -139,7 +140,7 @@ function emit(
   else {
     const heading = ownText(identityFile === undefined ? RESTORE_WITHOUT_KEY : RESTORE);
     const advice = facts.restoreCommand === undefined ? '' : `\n\n${heading}\n    ${facts.restoreCommand}`;
-    emitText(render(report, facts, dryRun) + advice);
+    emitText(renderReport(report, facts, dryRun) + advice);
   }
   const { damaged, differing, cluster } = report;
   if (differing[0] !== undefined) throw otherObject(differing[0], facts.to);
@@ -159,7 +160,7 @@ function emit(
   });
 }
 
-function render(
+function renderReport(
   { planned, copied, present, damaged, differing, incomplete, gone, foreign, warnings, holdProblem }: CopyReport,
   { from, to, durationMs }: { from: string; to: string; durationMs: number },
   dryRun: boolean,

@@ -55,16 +55,16 @@ export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
       ...(options.allowStale === true ? { allowStale: true } : {}),
     },
   };
-  const read = readSpecOrFaults(clusterSpecSchema, input);
-  if (read.spec !== undefined) return read.spec;
-  const said = joinTexts(
-    faultsOf(read).map(({ path, message: { en, zh } }) => ({
+  const parsed = readSpecOrFaults(clusterSpecSchema, input);
+  if (parsed.spec !== undefined) return parsed.spec;
+  const faults = joinTexts(
+    faultsOf(parsed).map(({ path, message: { en, zh } }) => ({
       en: `${flagOf(path)}: ${en}`,
       zh: `${flagOf(path)}：${zh}`,
     })),
   );
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The configuration of the cluster is invalid: ${said.en}`, zh: `集群配置无效：${said.zh}` },
+    message: { en: `The configuration of the cluster is invalid: ${faults.en}`, zh: `集群配置无效：${faults.zh}` },
   });
 }
 

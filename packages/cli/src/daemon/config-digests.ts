@@ -17,6 +17,7 @@ export async function readConfigDigests(
   if (path === undefined || /^\/dev\/(?:stdin$|fd\/)/.test(path)) return undefined;
   const settings = await readSettings(path).catch(() => undefined);
   if (settings === undefined) return undefined;
+  // `names` are the settings that the daemon reads.
   const names = settingsByName(flagsOf({ flags: snapshotFlags }));
   const digests = Object.entries(settings)
     .filter(([name]) => names.has(name))
@@ -24,6 +25,7 @@ export async function readConfigDigests(
   return { file: resolve(path), digests: Object.fromEntries(digests) };
 }
 
+/** Returns the top-level settings of the file, overridden by its section `snapshot`. */
 async function readSettings(path: string): Promise<Record<string, unknown> | undefined> {
   if (!(await stat(path)).isFile()) return undefined;
   const { readSettingsText, readYaml } = await import('@etcd-ops/service-kit/settings-files');
@@ -33,9 +35,11 @@ async function readSettings(path: string): Promise<Record<string, unknown> | und
     mayBeEmpty: true,
     remedy: TEXT_REMEDY,
   });
-  const { snapshot, ...top } = (readYaml(text, { uniqueKeys: false }).document.toJS() ?? {}) as Record<string, unknown>;
-  // Skip the file's per-command sections. They are recognised by value type, because a section such as `ui` can have the same name as a
-  // flag.
-  const shared = Object.entries(top).filter(([, value]) => typeof value !== 'object' || Array.isArray(value));
+  const { snapshot, ...topLevel } = (readYaml(text, { uniqueKeys: false }).document.toJS() ?? {}) as Record<
+    string,
+    unknown
+  >;
+  // Skip the per-command sections. They are recognised by value type, because a section such as `ui` can share its name with a flag.
+  const shared = Object.entries(topLevel).filter(([, value]) => typeof value !== 'object' || Array.isArray(value));
   return { ...Object.fromEntries(shared), ...(typeof snapshot === 'object' && snapshot) };
 }

@@ -23,21 +23,22 @@ export function emitFull(
   { output, progress }: OutputOptions,
 ): void {
   if (output === 'json') return emitJson({ cluster: cluster.name, full: { ...summary, hostFiles }, pin });
-  emitStored(cluster, { summary, hostFiles }, progress);
+  emitSnapshotSummary(cluster, { summary, hostFiles }, progress);
   if (pin === undefined) return;
   const { id, name = id, until } = pin;
   const { command } = TERMINAL;
-  const end = until === undefined ? command('unpin', name) : formatTime(until);
+  // A pin without an expiry lasts until the `unpin` command, so the text shows that command.
+  const keptUntil = until === undefined ? command('unpin', name) : formatTime(until);
   const restore = command('restore', '--snapshot', name, '--data-dir', 'restored');
   emitText(
     ownText({
-      en: `This backup is pinned as ${name} until ${end}. Retention does not delete a pinned backup.\nTo restore it: ${restore}. The commands rollback and recover cluster also accept --snapshot.`,
-      zh: `已固定为 ${name}，保留至 ${end}。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
+      en: `This backup is pinned as ${name} until ${keptUntil}. Retention does not delete a pinned backup.\nTo restore it: ${restore}. The commands rollback and recover cluster also accept --snapshot.`,
+      zh: `已固定为 ${name}，保留至 ${keptUntil}。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
     }),
   );
 }
 
-function emitStored(
+function emitSnapshotSummary(
   { name: cluster, store }: ClusterSpec,
   { summary, hostFiles: files }: BackupResult,
   progress: ProgressLine,

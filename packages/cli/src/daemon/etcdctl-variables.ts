@@ -48,7 +48,7 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
   options: Options,
   { environment = processEnvironment(), tell = printNotice, tellUsed = tell, withUser = true }: EtcdctlContext = {},
 ): Promise<Options> {
-  const fromVariables = variablesFor(options, environment, withUser);
+  const fromVariables = readUnsetOptions(options, environment, withUser);
   if (Object.keys(fromVariables).length === 0) return options;
   // If the environment variables name only etcd's default endpoint, they are not checked against the backup store. The check is skipped
   // because a daemon must be able to start while its store is unreachable.
@@ -73,7 +73,7 @@ export function withEtcdctlReach<Options extends ConnectionOptions>(
   options: Options,
   { environment = processEnvironment(), tell = printNotice, tellUsed = tell }: EtcdctlContext = {},
 ): Options {
-  const fromVariables = variablesFor(options, environment, true);
+  const fromVariables = readUnsetOptions(options, environment, true);
   const usedNames = namesOf(Object.keys(fromVariables));
   if (usedNames !== '') tellUsed(usedSentence(usedNames, environment));
   return { ...options, ...fromVariables };
@@ -83,7 +83,7 @@ export function etcdctlOptions(
   options: ConnectionOptions,
   environment: NonNullable<EtcdctlContext['environment']>,
 ): VariableValues {
-  return variablesFor(options, environment, true);
+  return readUnsetOptions(options, environment, true);
 }
 
 function usedSentence(names: string, environment: NonNullable<EtcdctlContext['environment']>): string {
@@ -92,7 +92,8 @@ function usedSentence(names: string, environment: NonNullable<EtcdctlContext['en
   ];
 }
 
-function variablesFor(
+/** Returns the values of etcdctl's environment variables for the options that are still unset. */
+function readUnsetOptions(
   options: ConnectionOptions,
   environment: NonNullable<EtcdctlContext['environment']>,
   withUser: boolean,
@@ -121,9 +122,9 @@ function variablesFor(
 }
 
 function namesOnlyDefaultEndpoint({ endpoints, ...others }: VariableValues): boolean {
-  const known = ENDPOINTS_DEFAULT.map(addressOf);
+  const defaults = ENDPOINTS_DEFAULT.map(addressOf);
   const named = (endpoints as string[] | undefined) ?? [];
-  return Object.keys(others).length === 0 && named.every((endpoint) => known.includes(addressOf(endpoint)));
+  return Object.keys(others).length === 0 && named.every((endpoint) => defaults.includes(addressOf(endpoint)));
 }
 
 /**
@@ -137,20 +138,26 @@ async function selectCompatibleValues(
 ): Promise<{ used: VariableValues; reason: LocalizedText }> {
   const { clusterName } = options;
   const stored = await readStoredSpec(store, clusterName);
+  // A new repository cannot conflict with any etcd.
   if (stored === undefined && !(await repositoryExists(store, clusterName))) {
     return { used: fromVariables, reason: NO_REASON };
   }
   const recorded = stored?.spec;
-  const known = new Set((recorded?.endpoints ?? ENDPOINTS_DEFAULT).map(addressOf));
+  const backedUpAddresses = new Set((recorded?.endpoints ?? ENDPOINTS_DEFAULT).map(addressOf));
   const wanted = options.endpoints ?? (fromVariables.endpoints as string[] | undefined) ?? ENDPOINTS_DEFAULT;
-  const isOfMember = async (): Promise<boolean> =>
+  const isRecordedMember = async (): Promise<boolean> =>
     sharesAddress(wanted, (await readRecordedEtcd(store, clusterName))?.endpoints ?? []);
-  if (options.endpoints === undefined && !sharesAddress(wanted, [...known]) && !(await isOfMember())) {
-    const recordedAddresses = [...known].join(', ');
+  // The variables name an etcd that is neither the backed-up endpoint nor one of its recorded members.
+  if (
+    options.endpoints === undefined &&
+    !sharesAddress(wanted, [...backedUpAddresses]) &&
+    !(await isRecordedMember())
+  ) {
+    const recordedAddresses = [...backedUpAddresses].join(', ');
     // If etcdctl's environment variables are ignored, the default endpoint is used. If the default endpoint does not belong to the
     // backed-up cluster either, the user must specify --endpoints.
-    if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint)))) {
-      throw otherCluster(clusterName, recordedAddresses);
+    if (!ENDPOINTS_DEFAULT.some((endpoint) => backedUpAddresses.has(addressOf(endpoint)))) {
+      throw otherClusterError(clusterName, recordedAddresses);
     }
     const reason = {
       en: `the repository ${clusterName} contains backups of the cluster at ${recordedAddresses}. To back up another cluster, use --endpoints`,
@@ -158,6 +165,7 @@ async function selectCompatibleValues(
     };
     return { used: {}, reason };
   }
+  // The endpoints match. Certificates are dropped only if the cluster has so far been backed up without TLS.
   if (recorded === undefined || recorded.tls !== undefined) return { used: fromVariables, reason: NO_REASON };
   const used = Object.fromEntries(
     Object.entries(fromVariables).filter(([key]) => !TLS_KEYS.includes(key as ConnectionKey)),
@@ -169,7 +177,7 @@ async function selectCompatibleValues(
   return { used, reason };
 }
 
-function otherCluster(cluster: string, recordedAddresses: string): UsageError {
+function otherClusterError(cluster: string, recordedAddresses: string): UsageError {
   return new UsageError([
     {
       message: {

@@ -25,21 +25,20 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
  * immediately, so that a mistake is reported at startup and not at the first alert.
  * @param onAmbiguous If given, this callback is called, and no error is thrown, when a URL file has more text after the URL. Versions up to
  * 0.5 accepted such a file, and a daemon must still start after an upgrade.
- * @throws UsageError; EtcdOpsError CONFIG_INVALID.
  */
 export async function notificationsFromOptions(
   options: NotifyOptions,
   onAmbiguous?: (error: AmbiguousUrlError) => void,
 ): Promise<Notifications | undefined> {
-  const path = (given: string | undefined): string | undefined => given && resolve(given);
+  const absolutePath = (given: string | undefined): string | undefined => given && resolve(given);
   const webhook = definedFields({
     url: options.notifyUrl,
-    urlFile: path(options.notifyUrlFile),
-    headersFile: path(options.notifyHeadersFile),
-    secretFile: path(options.notifySecretFile),
+    urlFile: absolutePath(options.notifyUrlFile),
+    headersFile: absolutePath(options.notifyHeadersFile),
+    secretFile: absolutePath(options.notifySecretFile),
     format: options.notifyFormat,
   });
-  const heartbeat = definedFields({ url: options.heartbeatUrl, urlFile: path(options.heartbeatUrlFile) });
+  const heartbeat = definedFields({ url: options.heartbeatUrl, urlFile: absolutePath(options.heartbeatUrlFile) });
   const input = definedFields({
     heartbeat,
     webhook,
@@ -52,6 +51,7 @@ export async function notificationsFromOptions(
   });
   if (input === undefined) return undefined;
   const hasAddress = (options.notifyUrl ?? options.notifyUrlFile) !== undefined;
+  // Webhook flags need a URL. The other flags need at least one receiver: a webhook, a command or a heartbeat.
   if (!hasAddress && (webhook !== undefined || (options.notifyCommand ?? heartbeat) === undefined)) throw noReceiver();
   const { data, error } = notificationsSchema.safeParse(input);
   if (data === undefined) {

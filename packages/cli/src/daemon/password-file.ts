@@ -39,16 +39,17 @@ export async function passwordFileOf(
   if (etcdPasswordFile !== undefined) return withoutTemporaryFile({});
   const { name, password = etcdPassword } = splitUser(options);
   if (name === undefined) return withoutTemporaryFile({});
-  const given =
+  const finalPassword =
     password ??
     (await askHidden(
       ownText({ en: `Password of the etcd user ${name}: `, zh: `etcd 用户 ${name} 的密码：` }),
       terminal,
     ));
-  if (given === undefined) return withoutTemporaryFile({});
+  // There is no terminal on which to ask.
+  if (finalPassword === undefined) return withoutTemporaryFile({});
   const directory = await mkdtemp(secretFolderPrefix('password'));
   const path = join(directory, 'password');
-  await writeFile(path, given, { mode: OWNER_ONLY });
+  await writeFile(path, finalPassword, { mode: OWNER_ONLY });
   return {
     options: { etcdUsername: name, etcdPasswordFile: path },
     [Symbol.asyncDispose]: () => rm(directory, { recursive: true, force: true }),

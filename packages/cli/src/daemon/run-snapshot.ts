@@ -44,17 +44,18 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const cluster = clusterFromOptions(options);
   const { output, progress, once } = options;
   const config = once ? undefined : await readConfigDigests(options.configPath);
-  const line = new ProgressLine(process.stderr, progress);
+  const progressLine = new ProgressLine(process.stderr, progress);
   const isInteractive = once && process.stderr.isTTY;
   const logger = createLogger({
     level: options.logLevel ?? (isInteractive ? 'warn' : 'info'),
     name: 'etcd-ops',
     pretty: process.stderr.isTTY,
     forPeople: options.verbose === true || options.logLevel !== undefined ? undefined : terminalLanguage(),
-    stream: isInteractive ? line.aside() : process.stderr,
+    stream: isInteractive ? progressLine.aside() : process.stderr,
   });
   const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
   warnOfPlainText(cluster, logger);
+  // This check runs in the background. Only --once waits for it, at the end.
   const v2Check = warnOfV2Keys(cluster, logger);
   // Report a typing error in a key now, not at the first backup.
   if (cluster.encryption !== undefined) await readRecipients(cluster.encryption);
@@ -72,17 +73,25 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     // where it is urgent to get any backup at all.
     if (cluster.snapshots.allowStale !== true) await requireCurrentHostKeys(options);
     using cancel = cancelOnSignal();
-    const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
-    const audience = { output, progress: line };
+    const full = await runOnceFromMajority({
+      stateDir,
+      cluster,
+      nats,
+      logger,
+      progress: progressLine,
+      signal: cancel.signal,
+    });
+    const outputOptions = { output, progress: progressLine };
     const { key } = readSummary('full', full.summary);
     // If the host files cannot be uploaded, the result shows only the full snapshot, and the command fails.
     const files = await hostFiles?.storeBeside(String(key)).catch((error: unknown) => {
-      emitFull(cluster, full, audience);
+      emitFull(cluster, full, outputOptions);
       throw error;
     });
-    emitFull(cluster, { summary: full.summary, hostFiles: files }, audience);
+    emitFull(cluster, { summary: full.summary, hostFiles: files }, outputOptions);
     return await v2Check;
   }
+  // The rest of this function runs the daemon.
   const notifications = await notificationsFromOptions(options, ({ message }) =>
     logger.warn('notify-url-ambiguous', { reason: message }),
   );
@@ -97,6 +106,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const alert = new HostFilesAlert(cluster.name, stateDir);
   // Clear any alert that an earlier run of the daemon left behind.
   await alert.clear();
+  // `follow` runs in the background, and uploads the files of this host next to each new full snapshot.
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
   const isStandby = options.standby;
@@ -113,6 +123,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     nats,
     reach: daemonReach(cluster, identities !== undefined),
   });
+  // `limitStop` sets a deadline for the shutdown.
   limitStop(logger);
   const start = (roleOptions = {}): Promise<Daemon> =>
     monitor.startDaemon({

@@ -67,16 +67,17 @@ export function renderDeleted(
   { language, withRoutine, showAll }: { language: Language; withRoutine: boolean; showAll: boolean },
 ): string {
   const texts = TEXTS[language];
-  const span = [formatTime(since), formatTime(until)] as const;
-  const entries = Map.groupBy(deletions, ({ id, accident }) => accident?.id ?? id);
-  const rows = [...entries.values()].flatMap((parts) => rowsOf(parts, { language, showAll }));
+  const period = [formatTime(since), formatTime(until)] as const;
+  const byAccident = Map.groupBy(deletions, ({ id, accident }) => accident?.id ?? id);
+  const rows = [...byAccident.values()].flatMap((parts) => tableRows(parts, { language, showAll }));
+  // The suggested command undoes the first listed deletion that is worth undoing.
   const undoable = deletions.find(
     ({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine,
   );
   return [
     ...(total === 0
-      ? [texts.none(...span)]
-      : [renderTable(texts.headings, rows), '', texts.span(deletions.length, total, ...span)]),
+      ? [texts.none(...period)]
+      : [renderTable(texts.headings, rows), '', texts.span(deletions.length, total, ...period)]),
     ...gaps.map(({ first, last }) => texts.gap(formatCount(first), formatCount(last))),
     ...(deletions.length < total ? [texts.more] : []),
     ...(withRoutine ? [] : [texts.hidden]),
@@ -85,7 +86,7 @@ export function renderDeleted(
 }
 
 /** Returns the table row for a single deletion. For an accident, returns a summary row and then the deletions' rows. */
-function rowsOf(
+function tableRows(
   parts: readonly ListedDeletionFacts[],
   { language, showAll }: { language: Language; showAll: boolean },
 ): string[][] {
@@ -99,9 +100,11 @@ function rowsOf(
   ];
   const { accident } = parts[0]!;
   if (accident === undefined) return parts.map((one) => [one.id, ...cells(one), whatOf(one, language, texts)]);
+  // Within an accident, the deletions are shown in the reverse order of the list.
   const shown = parts.toReversed().slice(0, showAll ? undefined : PARTS_MAX);
   const notes = [
     ...(shown.length < parts.length ? [texts.moreParts(parts.length - shown.length)] : []),
+    // The accident has further deletions that the request did not select.
     ...(parts.length < accident.parts ? [texts.otherParts(accident.parts - parts.length)] : []),
   ];
   return [

@@ -51,9 +51,13 @@ function restoredRows(ensured: Ensured): FactRow[] {
   ];
 }
 
+/** Returns the revision at which etcd will start. If that is unknown, the database's revision is a lower bound. */
 function startRevision({ revision, startRevision: start }: DataDirFacts): string | LocalizedText {
-  const least = formatCount(revision);
+  const lowerBound = formatCount(revision);
   return start === undefined
-    ? { en: `${least} or later: the write-ahead log has newer entries`, zh: `${least} 或更新：WAL 中还有更新的条目` }
+    ? {
+        en: `${lowerBound} or later: the write-ahead log has newer entries`,
+        zh: `${lowerBound} 或更新：WAL 中还有更新的条目`,
+      }
     : formatCount(start);
 }

@@ -40,8 +40,9 @@ async function withStoredClusterNames(
   options: CallOptions,
 ): Promise<EtcdOpsError> {
   const stored = await clustersIn(bucket, options);
-  const isThere = stored.some(({ name, store }) => name === options.clusterName && store === undefined);
-  if (stored.length === 0 || isThere) return error;
+  // `store` is set for a cluster that was found at another location than the one that the options name.
+  const hasOwnRepository = stored.some(({ name, store }) => name === options.clusterName && store === undefined);
+  if (stored.length === 0 || hasOwnRepository) return error;
   const { message, facts, cause } = error;
   return new EtcdOpsError('NO_BACKUP', { message, facts, cause, remedy: severalStored(stored, options) });
 }

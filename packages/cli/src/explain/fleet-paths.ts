@@ -25,6 +25,7 @@ export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host
   // If the fleet's restorer service ran this command, the file is missing on the host of that service. Copying the file to this machine
   // would not help.
   if (usesOfCall(call).fleet === 'runs-command') return error;
+  // Find the absolute paths in the message, such as `/etc/ssl/ca.pem` in `cannot open '/etc/ssl/ca.pem'`.
   const pathsInError = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
   if (!pathsInError.some(isMissing)) return error;
   try {
@@ -47,6 +48,7 @@ export function explainFleetPaths(
   const pathOf = (key: string): string => (store[key] ?? etcd[key] ?? '') as string;
   const isAbsent = (key: string): boolean =>
     key in command.flags && !settings.has(key) && isAbsolute(pathOf(key)) && isMissing(pathOf(key));
+  // Choose the group of missing paths that the error mentions.
   const absent = PATH_GROUPS.map((group) => group.filter(isAbsent)).find((group) =>
     group.some((key) => describeError(error).includes(pathOf(key))),
   );
@@ -54,8 +56,7 @@ export function explainFleetPaths(
   const flags = absent.map((key) => `--${flagName(key)}`);
   const paths = absent.map(pathOf);
   return EtcdOpsError.relayed(error.code, {
-    // The message must not say that there are no backups, because the backup directory may exist on the hosts that run the fleet's
-    // services.
+    // The message must not say that there are no backups, because the directory may exist on the hosts of the fleet's services.
     message: absent.includes('bucket')
       ? { en: 'The backups are not on this machine', zh: '备份不在本机上' }
       : error.message,

@@ -26,6 +26,7 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
       },
     });
   }
+  // The folder exists, but its name cannot be part of an object key.
   if (namesOrReason.includes(clusterName) && !isKeyPart(clusterName)) {
     const [from, to] = [clusterName, clusterName.replaceAll(/[^\w.=-]+/g, '-')].map((name) => join(bucket, name));
     return new EtcdOpsError('NO_BACKUP', {
@@ -42,6 +43,7 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
   }
   // The cluster's repository exists, so the name is correct.
   if (namesOrReason.includes(clusterName)) return error;
+  // The folder has no repository of this name, so list the names that it has.
   const nearest = nearestName(clusterName, namesOrReason);
   const names =
     namesOrReason.length > NAMES_SHOWN_MAX

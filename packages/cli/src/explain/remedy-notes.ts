@@ -6,22 +6,23 @@ import { usesOfCall } from '../options/call.ts';
 import type { FailedCall } from './failed-call.ts';
 
 /** The error codes that mean that the primary store is unreachable, or is missing the requested backups. */
-const OF_LOST_BACKUPS =
+const LOST_BACKUPS_CODES =
   /^(?:STORE_(?!EXISTS)|NO_BACKUP|REPOSITORY_GONE|(?:OBJECT|MANIFEST)_DAMAGED|\w+_NOT_RESTORABLE)/;
 
 /** The codes of the errors that the saved settings might have prevented. */
-const OF_MISSING_SETTINGS = /^(?:STORE_|NO_BACKUP|IDENTITY_MISSING|CONFIG_INVALID|ETCD_(?:TLS|UNREACHABLE))/;
+const MISSING_SETTINGS_CODES = /^(?:STORE_|NO_BACKUP|IDENTITY_MISSING|CONFIG_INVALID|ETCD_(?:TLS|UNREACHABLE))/;
 
 /** Appends two notes to an error's remedy where they may help: that an off-site copy exists, and that the default file was not used. */
 export function addRemedyNotes(error: EtcdOpsError, call: FailedCall): EtcdOpsError {
-  const onUnusedFile = OF_MISSING_SETTINGS.test(error.code) ? call.failureNote : undefined;
-  return withNote(withNote(error, suggestOffsiteCopy(error, call)), onUnusedFile);
+  const unusedFileNote = MISSING_SETTINGS_CODES.test(error.code) ? call.failureNote : undefined;
+  return withNote(withNote(error, suggestOffsiteCopy(error, call)), unusedFileNote);
 }
 
 function suggestOffsiteCopy({ code, facts }: EtcdOpsError, call: FailedCall): LocalizedText | undefined {
   const { offsite, destination } = call.target;
+  // The hint is useless if the command already reads a secondary store, or may itself write to the off-site copy.
   if (offsite === undefined || destination !== undefined || usesOfCall(call).mayWriteOffsite === true) return undefined;
-  if (!OF_LOST_BACKUPS.test(code) || facts['failedStore'] === 'offsite') return undefined;
+  if (!LOST_BACKUPS_CODES.test(code) || facts['failedStore'] === 'offsite') return undefined;
   const copy = describeCopy(offsite);
   if (!code.endsWith('_DAMAGED')) return copy;
   return {

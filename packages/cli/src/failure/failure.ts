@@ -37,7 +37,6 @@ export interface FailureDocument extends FailureDescription {
   retriable: boolean;
   /** The mistakes in a command line or configuration file. */
   problems?: { message: string; remedy: string }[];
-  /** The errors from the clean-up that followed the failure. */
   cleanUp?: string[];
   localized?: FailureDescription & { language: Language };
 }
@@ -72,21 +71,21 @@ export function reportFailure(
   const { language } = audience;
   const texts = FAILURE_TEXTS[language];
   // Clean-up errors are printed first, so that the last line still shows the exit code.
-  for (const failure of cleanUp) output.write(report(texts.cleanUp(failure), []));
+  for (const failure of cleanUp) output.write(formatLines(texts.cleanUp(failure), []));
   if (error instanceof UsageError) {
     output.write(usageText(error.problems, language));
     return ERROR_CODES.USAGE.exit;
   }
   if (!(error instanceof EtcdOpsError)) {
     const lines = [texts.why(stackOf(error)), texts.remedy(texts.unexpectedRemedy)];
-    output.write(report(texts.unexpected, [...lines, texts.end('unexpected', UNEXPECTED_EXIT_CODE)]));
+    output.write(formatLines(texts.unexpected, [...lines, texts.end('unexpected', UNEXPECTED_EXIT_CODE)]));
     return UNEXPECTED_EXIT_CODE;
   }
   const { message, why, remedy, isWhyOmitted } = describeFailure(error, language);
   if (error.facts['isStep'] !== undefined) {
     // A recovery that waits for the operator has not failed. Its exit code is still not 0, so that scripts know that it is unfinished.
     const cause = error.cause === undefined || isWhyOmitted ? [] : [texts.why(why)];
-    output.write(report(texts.step(message), [...cause, texts.remedy(remedy), texts.waits(error.exitCode)]));
+    output.write(formatLines(texts.step(message), [...cause, texts.remedy(remedy), texts.waits(error.exitCode)]));
     return error.exitCode;
   }
   const lines = [
@@ -94,10 +93,11 @@ export function reportFailure(
     texts.remedy(remedy),
     ...texts.original(originalText(error)),
   ];
-  output.write(report(message, [...lines, texts.end(error.code, error.exitCode)]));
+  output.write(formatLines(message, [...lines, texts.end(error.code, error.exitCode)]));
   return error.exitCode;
 }
 
+/** Replaces an error whose cause is recognised: a deleted working directory, a signal, or a full disk. */
 function withKnownCause(thrown: unknown): unknown {
   if (lacksWorkingDirectory(thrown)) return noWorkingDirectory();
   return !(thrown instanceof EtcdOpsError) && isCancelBySignal(thrown) ? cancelled() : explainFullDisk(thrown);
@@ -124,7 +124,7 @@ function noWorkingDirectory(): UsageError {
   ]);
 }
 
-function report(message: string, lines: readonly string[]): string {
+function formatLines(message: string, lines: readonly string[]): string {
   return `etcd-ops: ${message}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
@@ -135,7 +135,6 @@ function originalText(error: EtcdOpsError): string {
   return `${/[.!?]$/.test(message) ? message : `${message}.`} ${remedy}`;
 }
 
-/** Returns the mistakes of a command line in one language. */
 function mistakesIn(problems: readonly UsageProblem[], language: Language): { message: string; remedy: string }[] {
   return problems.map(({ message, remedy = generalTexts('USAGE').remedy }) => ({
     message: withShownTimes(message[language]),
@@ -149,10 +148,10 @@ function usageText(problems: readonly UsageProblem[], language: Language): strin
   const end = texts.end('USAGE', ERROR_CODES.USAGE.exit);
   const [only] = all;
   if (all.length === 1 && only !== undefined) {
-    return report(only.message, [texts.remedy(only.remedy), end]);
+    return formatLines(only.message, [texts.remedy(only.remedy), end]);
   }
   const lines = all.flatMap(({ message, remedy }) => [`- ${message}`, `  ${texts.remedyInList(remedy)}`]);
-  return report(texts.mistakes(all.length), [...lines, end]);
+  return formatLines(texts.mistakes(all.length), [...lines, end]);
 }
 
 function stackOf(error: unknown): string {
@@ -175,33 +174,34 @@ function failureDocument(error: unknown, language: Language): FailureDocument {
     };
   }
   const { code, exitCode, retriable } = error;
-  const described = (one: Language): FailureDescription => failureInLanguage(failureTexts(error), one);
-  return { code, exitCode, ...described(DOCUMENT_LANGUAGE), retriable, ...localizedField(described, language) };
+  const describeIn = (textLanguage: Language): FailureDescription =>
+    failureInLanguage(failureTexts(error), textLanguage);
+  return { code, exitCode, ...describeIn(DOCUMENT_LANGUAGE), retriable, ...localizedField(describeIn, language) };
 }
 
 function usageDocument(problems: readonly UsageProblem[], language: Language): FailureDocument {
   const { why, remedy } = generalTexts('USAGE');
-  const described = (one: Language): FailureDescription => {
-    const mistakes = mistakesIn(problems, one);
+  const describeIn = (textLanguage: Language): FailureDescription => {
+    const mistakes = mistakesIn(problems, textLanguage);
     return {
       message: mistakes.map(({ message }) => message).join('; '),
-      why: why[one],
-      remedy: mistakes.length === 1 ? mistakes[0]!.remedy : remedy[one],
+      why: why[textLanguage],
+      remedy: mistakes.length === 1 ? mistakes[0]!.remedy : remedy[textLanguage],
     };
   };
   return {
     code: 'USAGE',
     exitCode: ERROR_CODES.USAGE.exit,
-    ...described(DOCUMENT_LANGUAGE),
+    ...describeIn(DOCUMENT_LANGUAGE),
     retriable: false,
     problems: mistakesIn(problems, DOCUMENT_LANGUAGE),
-    ...localizedField(described, language),
+    ...localizedField(describeIn, language),
   };
 }
 
 function localizedField(
-  described: (language: Language) => FailureDescription,
+  describeIn: (language: Language) => FailureDescription,
   language: Language,
 ): Pick<FailureDocument, 'localized'> {
-  return language === DOCUMENT_LANGUAGE ? {} : { localized: { language, ...described(language) } };
+  return language === DOCUMENT_LANGUAGE ? {} : { localized: { language, ...describeIn(language) } };
 }

@@ -6,11 +6,9 @@ import { TERMINAL } from '../output/reach-flags.ts';
 
 type KeyOptions = IdentityOptions & SavedOptions & { config?: string };
 
-/**
- * Adds advice to a decryption error, telling the user to pass the recovery key. The daemon has a separate key file, which stays on the etcd
- * hosts.
- */
+/** Adds the advice to pass the recovery key to a decryption error. The daemon has a separate key file, which stays on the etcd hosts. */
 export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdOpsError {
+  // Only a decryption error has the fact `encryptedTo`.
   if (error.facts['encryptedTo'] === undefined || !hasSavedKey(options)) return error;
   const { code, message, facts, cause } = error;
   const remedy = (say: Surface): LocalizedText => {
@@ -23,10 +21,7 @@ export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdO
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause });
 }
 
-/**
- * Returns a warning if the key that `init` saved cannot decrypt the latest full snapshot. `recipients` are that snapshot's key
- * fingerprints.
- */
+/** Returns a warning if the key that `init` saved cannot decrypt the latest full snapshot, whose key fingerprints are `recipients`. */
 export async function outdatedKeyNotes(
   cluster: string,
   recipients: readonly string[] | undefined,
@@ -34,8 +29,8 @@ export async function outdatedKeyNotes(
 ): Promise<LocalizedText[]> {
   if (recipients === undefined || !hasSavedKey(options) || options.identityCommand !== undefined) return [];
   // `status` needs no key, so an unreadable key must not make it fail.
-  const key = await identitiesOf(options).catch(() => undefined);
-  if (key === undefined || recipients.some((one) => key.fingerprints.includes(one))) return [];
+  const identities = await identitiesOf(options).catch(() => undefined);
+  if (identities === undefined || recipients.some((one) => identities.fingerprints.includes(one))) return [];
   const { en, zh } = howToUpdate(TERMINAL, options);
   return [
     {

@@ -35,7 +35,6 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
  * safety backup must have the same settings as the daemon's backups. The settings therefore come from the fleet (--nats), or from the copy
  * of its settings that the daemon saved in the repository. Flags override these settings. An attacker could forge the copy in the
  * repository, so that copy is not trusted to select the encryption recipients or the server that receives a password.
- * @throws EtcdOpsError of the store or of NATS, USAGE, CONFIG_INVALID.
  */
 export async function clusterToChange<Options extends ClusterOptions>(
   given: Options,
@@ -45,35 +44,37 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const options = await withEtcdctlVariables(located);
   await using opened = new AsyncDisposableStack();
   const password = opened.use(await passwordFileOf(options));
-  const location = fleetSpec?.store ?? storeSpec(options);
+  const storeLocation = fleetSpec?.store ?? storeSpec(options);
   const etcdFromFlags = etcdSpecOf({ ...options, ...password.options });
   const { endpoints, tls, auth, maintenanceAuth } = etcdFromFlags;
-  const stored =
+  const savedSpec =
     fleetSpec === undefined
-      ? await readRecordedSpec(location, options, etcdFromFlags)
+      ? await readRecordedSpec(storeLocation, options, etcdFromFlags)
       : withoutReplacedUsers(fleetSpec, etcdFromFlags);
-  const usesGivenEndpoints = options.endpoints !== undefined || stored === undefined;
+  const usesGivenEndpoints = options.endpoints !== undefined || savedSpec === undefined;
+  // Start from the saved settings, if there are any, and override them with the flags.
   const cluster = clusterSpecSchema.parse({
-    ...(stored === undefined
-      ? { version: 1, name: options.clusterName, store: location }
-      : storingIn(stored, withRecordedSse(location, stored))),
+    ...(savedSpec === undefined
+      ? { version: 1, name: options.clusterName, store: storeLocation }
+      : storingIn(savedSpec, withRecordedSse(storeLocation, savedSpec))),
     ...(usesGivenEndpoints ? { endpoints } : {}),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
     ...(maintenanceAuth === undefined ? {} : { maintenanceAuth }),
     timeouts: {
-      ...stored?.timeouts,
+      ...savedSpec?.timeouts,
       connectMs: options.etcdConnectionTimeout,
-      // Use the flag's timeout or the cluster's saved timeout, whichever is longer. The flag's default may be too short for a large
-      // database.
-      snapshotMs: Math.max(options.etcdSnapshotTimeout, stored?.timeouts.snapshotMs ?? 0),
-      defragMs: Math.max(options.etcdDefragTimeout, stored?.timeouts.defragMs ?? 0),
+      // Use the longer of the flag's timeout and the saved one. The flag's default may be too short for a large database.
+      snapshotMs: Math.max(options.etcdSnapshotTimeout, savedSpec?.timeouts.snapshotMs ?? 0),
+      defragMs: Math.max(options.etcdDefragTimeout, savedSpec?.timeouts.defragMs ?? 0),
     },
   });
   const forBackup: ClusterToChange<Options>['forBackup'] = async (urgency) => {
     const encryption =
       fleetSpec === undefined
-        ? await withStore(location, options, (store) => chooseEncryption(store, stored, { ...options, ...urgency }))
+        ? await withStore(storeLocation, options, (store) =>
+            chooseEncryption(store, savedSpec, { ...options, ...urgency }),
+          )
         : await encryptionOfFleet(fleetSpec, options);
     return { ...cluster, ...(encryption && { encryption }) };
   };
@@ -82,7 +83,7 @@ export async function clusterToChange<Options extends ClusterOptions>(
     cluster,
     forBackup,
     options,
-    isConfigured: stored !== undefined,
+    isConfigured: savedSpec !== undefined,
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }
@@ -99,6 +100,7 @@ async function encryptionOfFleet(
   options: EncryptionOptions,
 ): Promise<ClusterSpec['encryption']> {
   const { recipients = [], recipientsFile } = encryption ?? {};
+  // The user's keys are read only if the recipients file is missing on this host.
   const identities =
     recipientsFile === undefined || !isMissing(recipientsFile) ? undefined : await identitiesOf(options);
   return (
@@ -139,12 +141,14 @@ async function readRecordedSpec(
   if (stored?.spec === undefined) return undefined;
   const { auth, maintenanceAuth, ...spec } = withoutMissingFiles(stored.spec);
   const hasGivenCa = etcdFromFlags.tls?.caFile !== undefined && etcdFromFlags.tls.insecureSkipVerify !== true;
+  // The user has chosen the server if no stored TLS setting is used, and either the endpoints or a CA that verifies them are given.
   const usesNoStoredTls = etcdFromFlags.tls !== undefined || spec.tls === undefined;
   const isServerChosenByUser =
     usesNoStoredTls &&
     (options.endpoints !== undefined ||
       (hasGivenCa && spec.endpoints.every((one) => parseEndpoint(one, etcdFromFlags.tls).secure)));
   const isOnThisHost = usesNoStoredTls && spec.endpoints.map(addressOf).every(isLoopback);
+  // A password from the flags may also be sent to this host. Otherwise refuse, and suggest the flags that confirm the stored settings.
   if ((etcdFromFlags.auth ?? etcdFromFlags.maintenanceAuth) !== undefined && !isServerChosenByUser && !isOnThisHost) {
     const flags = shellLine([
       ...(options.endpoints === undefined ? ['--endpoints', spec.endpoints.join()] : []),

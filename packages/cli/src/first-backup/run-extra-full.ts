@@ -52,6 +52,7 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
       },
     });
   }
+  // The flags supply the settings if none are recorded, or if this is a standby. Otherwise the recorded settings apply.
   const hasOwnSettings = !likeDaemon && (!isConfigured || options.standby === true);
   if (!hasOwnSettings) {
     const because = { en: 'the settings recorded in the store are used', zh: '以已记录的设置为准' };
@@ -60,7 +61,7 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
   const progress = new ProgressLine(process.stderr, options.progress ?? 'auto');
   const run: BackupRun = { pin, progress, signal: cancel.signal, result: {} };
   try {
-    if (options.nats !== undefined && !likeDaemon) return await askFleet(cluster, options, run);
+    if (options.nats !== undefined && !likeDaemon) return await takeThroughFleet(cluster, options, run);
     const recorded = await target.forBackup();
     const { encryption, store } = recorded;
     const spec = hasOwnSettings
@@ -73,6 +74,7 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
   }
 }
 
+/** Takes the snapshot in this process, and then pins it and uploads the host's files. Each step records its outcome in `result`. */
 async function takeHere(
   cluster: ClusterSpec,
   options: ExtraFullOptions,
@@ -99,7 +101,7 @@ async function takeHere(
   result.hostFiles = await hostFiles?.storeBeside(key);
 }
 
-async function askFleet(
+async function takeThroughFleet(
   cluster: ClusterSpec,
   options: ExtraFullOptions,
   { pin, result, ...progressAndSignal }: BackupRun,
@@ -121,6 +123,7 @@ async function requireOwnEtcd(store: ObjectStore, options: ExtraFullOptions): Pr
   const { endpoints, clusterName } = options;
   const recorded = await readRecordedEtcd(store, clusterName);
   if (endpoints === undefined || recorded === undefined || sharesAddress(endpoints, recorded.endpoints)) return;
+  // The addresses differ, so compare the cluster ids.
   if (!isOtherCluster(recorded.clusterId, (await liveClusterId({ ...options })) ?? '0')) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {

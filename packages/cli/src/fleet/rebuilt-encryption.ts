@@ -17,12 +17,14 @@ export async function withCheckedRecipients(
   if (spec === undefined) return stored;
   const { recipients: listed = [], recipientsFile: path } = spec.encryption ?? {};
   // A failure to read the recipients file is ignored, because the file may exist only on the hosts that run the fleet's services.
-  const ofFile = (await readRecipients({ recipientsFile: path }).catch(() => undefined))?.texts ?? [];
-  const recorded = [...listed, ...ofFile];
+  const fromFile = (await readRecipients({ recipientsFile: path }).catch(() => undefined))?.texts ?? [];
+  const recorded = [...listed, ...fromFile];
   const kept = named
     ? recorded.filter((one) => named.includes(one))
     : await recipientsInUse(store, { cluster, recorded });
+  // `recipientsInUse` returns undefined if the newest full snapshot is unencrypted or missing.
   if (kept === undefined) return stored;
+  // Every saved recipient is in use, so the saved configuration is kept as it is.
   if (named === undefined && spec.encryption !== undefined && kept.length === recorded.length) return stored;
   const recipients = kept.length > 0 ? kept : named && [...named];
   if (recipients === undefined) {

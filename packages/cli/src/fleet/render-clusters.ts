@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import { formatDuration, ownText, renderTable } from '@etcd-ops/texts';
 import type { ListedSpec, StoredSpec } from '@etcd-ops/daemon';
 
+/** Renders the table of `cluster list`. A cluster whose spec cannot be read shows the reason instead of its settings. */
 export function renderClusters(clusters: readonly ListedSpec[]): string {
   if (clusters.length === 0) return ownText({ en: 'No cluster is managed.', zh: '尚未管理任何集群。' });
   const rows = clusters.map(({ name, revision, spec, problem }) =>
@@ -18,7 +19,7 @@ export function renderClusters(clusters: readonly ListedSpec[]): string {
             ? ownText({ en: 'never', zh: '从不' })
             : formatDuration(spec.snapshots.deltaPeriodMs),
           spec.managedBy ?? 'file',
-          `${labelsOf(spec)}${labelsOf(spec) === '' ? '' : '; '}revision ${revision ?? 0}`,
+          `${formatLabels(spec)}${formatLabels(spec) === '' ? '' : '; '}revision ${revision ?? 0}`,
         ],
   );
   return renderTable(
@@ -41,7 +42,7 @@ export function renderSpec({ spec, revision }: StoredSpec): string {
   return `# revision ${revision}, managed by ${managedBy ?? 'a file'}\n${stringify(fields)}`.trimEnd();
 }
 
-function labelsOf({ labels = {} }: ClusterSpec): string {
+function formatLabels({ labels = {} }: ClusterSpec): string {
   return Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)
     .join(',');

@@ -39,6 +39,7 @@ function formatValue(path: readonly string[], value: unknown): string {
   if (typeof value !== 'number' || value <= 0) return JSON.stringify(value);
   const field = path.at(-1) ?? '';
   if (field.endsWith('Ms')) return describeDuration(value);
+  // Use the largest unit that divides the value exactly.
   const unit = /bytes/i.test(field) ? UNITS.find(([, size]) => value % size === 0) : undefined;
-  return unit === undefined ? String(value) : `${value / unit[1]}${unit[0]}`;
+  return unit === undefined ? String(value) : `${value / unit[1]}${unit[0]}`; // A unit is `[name, bytes]`.
 }

@@ -99,9 +99,10 @@ async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>)
     signal,
     onRetry: ({ error }) => onFailure(error),
   });
-  const setUp = async (added: readonly ClusterSpec[]): Promise<void> => {
+  const setUp = async (addedClusters: readonly ClusterSpec[]): Promise<void> => {
     const fleet = await read();
-    const notInFile = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
+    // Clusters that were added without the file, for example with `cluster add`, are registered again too.
+    const notInFile = addedClusters.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
     // `wait: 0` turns off retries inside this call. `keepFleet` already retries after a failure, and can be stopped between attempts.
     await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...notInFile] });
     say({
@@ -128,6 +129,7 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
   // Each retry computes the list of changes again, so an unfinished change may be listed twice. This map ensures that each is printed once.
   const entries = new Map<string, PlanEntry>();
   let unregistered: string[] = [];
+  // Called with the plan of each attempt, before it is applied.
   const onPlan = (plan: ExplainedPlan): void => {
     const newEntries = plan.entries.filter((entry) => !entries.has(JSON.stringify(entry)));
     if (newEntries.length > 0 && options.output === 'table') {
@@ -185,16 +187,17 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
   );
 }
 
+/** Returns the warning that a store has backups of unregistered clusters, with the `fleet rebuild` command that registers them. */
 function describeUnregistered(
   { store, clusters }: ExplainedPlan['unregistered'][number],
   options: ApplyOptions,
   fleet: Fleet,
 ): LocalizedText {
   const location = describeStoreSpec(store);
-  const ofFile = options.nats === undefined ? natsOfFile(fleet) : undefined;
-  const nats = [ofFile?.url ?? options.nats ?? []].flat().map(withoutCredentials);
-  const reach = flagWords(
-    { ...options, ...(ofFile && natsOptionsOf(ofFile)), nats },
+  const natsFromFile = options.nats === undefined ? natsOfFile(fleet) : undefined;
+  const nats = [natsFromFile?.url ?? options.nats ?? []].flat().map(withoutCredentials);
+  const natsWords = flagWords(
+    { ...options, ...(natsFromFile && natsOptionsOf(natsFromFile)), nats },
     { ...natsFlags, ...natsOpsFlags },
   );
   const command = shellLine([
@@ -202,7 +205,7 @@ function describeUnregistered(
     'fleet',
     'rebuild',
     ...flagWords(optionsOfStore(store), repositoryFlags),
-    ...reach,
+    ...natsWords,
   ]);
   return {
     en: `${location} also contains backups of ${clusters.join(', ')}, which this fleet does NOT back up. To back them up, run:\n  ${command}`,
@@ -216,10 +219,10 @@ function summarizeChanges(
   entries: readonly PlanEntry[],
 ): string {
   // The streams of new clusters are not counted, because every new cluster has new streams.
-  const ofStreams = entries.filter(
+  const streamEntries = entries.filter(
     ({ kind, action }) => kind === 'streams' && (action === 'change' || added.length === 0),
   );
-  const streams = new Set(ofStreams.flatMap(({ names }) => names)).size;
+  const streams = new Set(streamEntries.flatMap(({ names }) => names)).size;
   const parts = [
     added.length === 0 ? '' : ownText({ en: `new: ${added.join(', ')}`, zh: `新增：${added.join('、')}` }),
     changed.length === 0 ? '' : ownText({ en: `changed: ${changed.join(', ')}`, zh: `更改：${changed.join('、')}` }),

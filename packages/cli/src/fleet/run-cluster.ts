@@ -42,11 +42,11 @@ export async function runCluster(options: ClusterCommandOptions, action: Cluster
   await using bus = await connectFleet(options);
   switch (action) {
     case 'add':
-      return report(await addClusters(bus, wanted, options), options);
+      return reportChanges(await addClusters(bus, wanted, options), options);
     case 'edit':
-      return report([await edit(bus, name, options)], options);
+      return reportChanges([await edit(bus, name, options)], options);
     case 'remove':
-      return report([await remove(bus, name, options)], options);
+      return reportChanges([await remove(bus, name, options)], options);
     case 'list': {
       const stored = (await readSpecs(bus)).filter(({ spec }) => hasLabels(spec, labels));
       if (options.output === 'json') return emitJson({ clusters: stored });
@@ -64,6 +64,7 @@ async function readWantedSpecs(options: ClusterCommandOptions): Promise<ClusterS
   const labels = labelsOf(options.label);
   const specs =
     options.file === undefined ? [await resolveClusterSpec(options)] : await readClusters(options.file, options.preset);
+  // The recipients are read only to report an invalid key now.
   for (const { encryption } of specs) if (encryption !== undefined) await readRecipients(encryption);
   return specs.map((spec) =>
     checkSpec({
@@ -77,11 +78,11 @@ async function readWantedSpecs(options: ClusterCommandOptions): Promise<ClusterS
 async function resolveClusterSpec(options: ClusterCommandOptions): Promise<ClusterSpec> {
   const named = { ...options, clusterName: requireClusterName(options, 'add') };
   const withConnection = await withEtcdctlVariables(named, { withUser: false });
-  return clusterFromOptions({ ...withConnection, ...safeUser(options) });
+  return clusterFromOptions({ ...withConnection, ...userWithoutPassword(options) });
 }
 
 /** Removes the password from `name:password`, so that it cannot appear in a message. */
-function safeUser({ etcdUsername, etcdPasswordFile }: ClusterCommandOptions): { etcdUsername?: string } {
+function userWithoutPassword({ etcdUsername, etcdPasswordFile }: ClusterCommandOptions): { etcdUsername?: string } {
   if (etcdUsername === undefined || etcdPasswordFile !== undefined) return {};
   return { etcdUsername: etcdUsername.split(':', 1)[0]! };
 }
@@ -158,7 +159,7 @@ const ACTIONS: Record<ClusterChange['action'], { done: LocalizedText; planned: L
   unchanged: { done: { en: 'unchanged', zh: '未改变' }, planned: { en: 'unchanged', zh: '未改变' } },
 };
 
-function report(changes: readonly ClusterChange[], { output, dryRun }: ClusterCommandOptions): void {
+function reportChanges(changes: readonly ClusterChange[], { output, dryRun }: ClusterCommandOptions): void {
   for (const { cluster, warnings } of changes) {
     for (const { en, zh } of warnings) say({ en: `${cluster}: ${en}`, zh: `${cluster}：${zh}` });
   }

@@ -12,10 +12,7 @@ import { writeStderr } from '../output/say.ts';
 import { withCheckedRecipients } from './rebuilt-encryption.ts';
 import type { RebuildCommandOptions } from './fleet-flags.ts';
 
-/**
- * Runs `etcd-ops fleet rebuild`: registers the clusters that have backups in a store but are missing in NATS.
- * @throws EtcdOpsError NO_BACKUP, CANCELLED, STORE_*, BUS_*.
- */
+/** Runs `etcd-ops fleet rebuild`: registers the clusters that have backups in a store but are missing in NATS. */
 export async function runRebuild(options: RebuildCommandOptions): Promise<void> {
   if (!options.fromStore) {
     throw new EtcdOpsError('USAGE', {
@@ -35,7 +32,7 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
   } finally {
     await store.close?.();
   }
-  // This is also true if the store has no repository at all.
+  // Fail if access to every repository was denied. `every` is also true if the store has no repository at all.
   if (stored.every(({ denial }) => denial !== undefined)) {
     throw (
       stored[0]?.denial ??
@@ -54,7 +51,8 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
   await using bus = await connectFleet(options);
   const steps = await planFleetRebuild(bus, { stored, location }, options);
   const toAdd = steps.flatMap(({ action, spec }) => (action === 'add' && spec !== undefined ? [spec] : []));
-  if (options.output === 'table' || (!options.yes && !options.dryRun)) writeStderr(`${render(steps)}\n`);
+  // The table is also shown with JSON output if the user is about to be asked for confirmation.
+  if (options.output === 'table' || (!options.yes && !options.dryRun)) writeStderr(`${renderSteps(steps)}\n`);
   if (!options.dryRun && toAdd.length > 0) {
     const names = toAdd.map(({ name }) => name).join(', ');
     await confirm({
@@ -64,16 +62,16 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
     await registerClusters(bus, toAdd, options.replicas);
   }
   if (options.output === 'json') return emitJson({ dryRun: options.dryRun, clusters: steps.map(withEnglishWarnings) });
-  const said = options.dryRun ? 'would be registered' : 'registered';
+  const outcome = options.dryRun ? 'would be registered' : 'registered';
   emitText(
     ownText({
-      en: `${toAdd.length} of ${steps.length} ${steps.length === 1 ? 'repository' : 'repositories'} ${said}`,
+      en: `${toAdd.length} of ${steps.length} ${steps.length === 1 ? 'repository' : 'repositories'} ${outcome}`,
       zh: `共 ${steps.length} 个备份仓库，${options.dryRun ? '将' : '已'}注册 ${toAdd.length} 个`,
     }),
   );
 }
 
-function render(steps: readonly RebuildStep[]): string {
+function renderSteps(steps: readonly RebuildStep[]): string {
   const rows = steps.map(({ cluster, action, spec, specAt, warnings }) => [
     cluster,
     action,
@@ -85,7 +83,7 @@ function render(steps: readonly RebuildStep[]): string {
       ...(spec === undefined ? [] : sensitiveSettings(spec)),
       ...warnings.map(ownText),
     ]
-      .filter((said) => said !== '')
+      .filter((remark) => remark !== '')
       .join('; '),
   ]);
   return renderTable(

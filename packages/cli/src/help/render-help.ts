@@ -9,7 +9,6 @@ import { wrapCommand } from './wrap-command.ts';
 
 export interface HelpOptions {
   language: Language;
-  /** Width of the page in columns. */
   width: number;
 }
 
@@ -19,8 +18,8 @@ export function renderFullHelp(command: Command, options: HelpOptions): string {
   const indented = (text: string): string[] => wrap(text, width - 2).map((line) => `  ${line}`);
   const flags = flagsOf(command);
   const flagSections = SECTION_NAMES.map((name) => {
-    const members = flags.filter(({ flag }) => flag.kind !== 'unneeded' && (flag.section ?? 'own') === name);
-    const rows = members.map((named) => flagRow(named, language));
+    const sectionFlags = flags.filter(({ flag }) => flag.kind !== 'unneeded' && (flag.section ?? 'own') === name);
+    const rows = sectionFlags.map((named) => flagRow(named, language));
     return section(SECTIONS[name][language], table(rows, options));
   });
   return page([
@@ -93,6 +92,7 @@ export function flagRow({ name, flag }: NamedFlag, language: Language, detail: H
   const aliases = (flag.aliases ?? []).map((alias) => `--${alias}`).join(', ');
   const repetition = flag.form === 'verbatim' ? TEXTS.repeatable : TEXTS.commaSeparated;
   const notes = [
+    // The choices are listed unless the value's placeholder already shows them, as in `<table|json>`.
     ...(flag.choices !== undefined && flag.value !== flag.choices.join('|') ? [flag.choices.join(', ')] : []),
     ...(detail === 'all' && flag.kind === 'list' ? [repetition[language]] : []),
     ...defaultNote(flag, language),

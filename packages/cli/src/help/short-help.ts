@@ -33,16 +33,16 @@ export function renderShortHelp(command: Command, action: string | undefined, op
     left: actionUsage(name, one),
     right: one.summary[language],
   }));
-  const choices =
+  const actionsOrArgument =
     actions.size === 0 ? argumentLines(command, options) : section(TEXTS.actions[language], table(actionRows, options));
-  const instead = (help.instead ?? []).map((other) => ({ left: other.command, right: other[language] }));
+  const alternatives = (help.instead ?? []).map((other) => ({ left: other.command, right: other[language] }));
   return page([
     [`${TEXTS.usage[language]}${usage}`],
     wrap((help.about ?? command.description)[language], width),
-    actionHelp === undefined ? choices : [],
+    actionHelp === undefined ? actionsOrArgument : [],
     section(TEXTS.examples[language], exampleLines(examples.slice(0, EXAMPLES_MAX), options)),
     section(TEXTS.commonFlags[language], table(flagRows(command, { keys: help.flags, action, language }), options)),
-    section(TEXTS.instead[language], table(instead, options)),
+    section(TEXTS.instead[language], table(alternatives, options)),
     footer(command, options),
   ]);
 }
@@ -68,13 +68,14 @@ function flagRows(
       'short',
     ),
   );
+  // If no flag has a short form, the space that is reserved for it is removed.
   const hasShortForms = rows.some(({ left }) => left.startsWith('-'));
   return rows.map(({ left, right }) => {
-    const [start = ''] = ACTIONS_OF_FLAG.exec(right) ?? [];
-    const isPrefixRedundant = start.includes(`\`${command.name} ${action}\``);
+    const [prefix = ''] = ACTIONS_OF_FLAG.exec(right) ?? [];
+    const isPrefixRedundant = prefix.includes(`\`${command.name} ${action}\``);
     return {
       left: hasShortForms ? left : left.trimStart(),
-      right: isPrefixRedundant ? right.slice(start.length) : right,
+      right: isPrefixRedundant ? right.slice(prefix.length) : right,
     };
   });
 }

@@ -1,5 +1,6 @@
 import { displayWidth } from '@etcd-ops/texts';
 
+/** Matches one shell word, including its quoted parts, such as `--time='yesterday 14:00'`. */
 const WORDS = /(?:[^\s"']+|"[^"]*"|'[^']*')+/g;
 const CONTINUES = ' \\';
 const INDENT = '    ';
@@ -7,6 +8,7 @@ const INDENT = '    ';
 /** Breaks a shell command into lines that can still be pasted. A flag stays with its value, and no word is broken. */
 export function wrapCommand(command: string, width: number): string[] {
   if (displayWidth(command) <= width) return [command];
+  // First join each value to the word before it, unless that word already has one. Then fill the lines with these parts.
   const parts: string[] = [];
   for (const word of command.match(WORDS) ?? []) {
     const last = parts.at(-1);

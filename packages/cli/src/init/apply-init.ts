@@ -60,6 +60,7 @@ const STEPS: Record<InitStep, Step> = {
     en: 'Installing the systemd units',
     zh: '正在安装 systemd 单元',
     isDue: ({ service }) => service?.unitSource !== undefined,
+    // The result is merged into the plan, because the later steps need the facts of the installed service.
     run: async ({ service }) => void Object.assign(service!, await installService(service!.unitSource!)),
   },
   files: {
@@ -72,16 +73,17 @@ const STEPS: Record<InitStep, Step> = {
       // A failure to record the key rotation is ignored, because a bucket with object lock may reject the write. The only consequence is a
       // later warning that the encryption recipients have changed.
       if (plan.isRotation) await orError(() => recordRotation(plan.store, plan.name, draft));
+      // `takeover` has the copy receipts with which this host takes over an off-site copy.
       for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
       if (draft.has('sealedFiles')) {
         // An unreadable control-plane file must not prevent the etcd backups from starting. The step `host-files` reports this failure.
         await orError(async () => await runSealFiles(parseSettings(draft.values)));
       }
       if (service !== undefined) {
-        const [folder, copy] = [spec, plan.offsite?.store].map((one) =>
+        const [storeFolder, offsiteFolder] = [spec, plan.offsite?.store].map((one) =>
           one?.provider === 'Local' ? one.bucket : undefined,
         );
-        await configureService(service, draft, { folder, copy });
+        await configureService(service, draft, { folder: storeFolder, copy: offsiteFolder });
       }
     },
   },
@@ -151,10 +153,7 @@ export function dueSteps(plan: InitPlan): InitStep[] {
   return (Object.keys(STEPS) as InitStep[]).filter((name) => STEPS[name].isDue(plan));
 }
 
-/**
- * Carries out the plan of `etcd-ops init`: announces and runs each step that applies to this machine.
- * @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED.
- */
+/** Carries out the plan of `etcd-ops init`: announces and runs each step that applies to this machine. */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
   // Leave the proxy and CA environment variables unchanged. They were already set to the daemon's values while `init` made its plan. The
   // service will use copies of the CA files, but those copies do not exist yet.
@@ -184,7 +183,9 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
         context,
       );
     } catch (error) {
+      // The error code appears only in the output of the child process, as in `(STORE_DENIED`.
       const lacksAccess = error instanceof CommandFailure && /\((?:ETCD|STORE)_/.test(error.message);
+      // The setting `standby` in the earlier file shows that `init` has set up this host before.
       if (lacksAccess && plan.draft.earlier.has('standby')) {
         context.warnings.push({
           en: 'If a daemon is running, the backup may have failed because that daemon still uses its old settings. Restart the daemon, and run init again.',
@@ -193,6 +194,7 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
       }
       const isInUse = error instanceof CommandFailure && /REPOSITORY_IN_USE|BACKUP_RUNNING/.test(error.message);
       if (!isInUse || tries === BACKUP_TRIES.count) throw error;
+      // The pause is random, so that the waiting hosts do not retry at the same time.
       await systemClock.sleep(Math.random() * BACKUP_TRIES.pauseMsMax, context.signal);
     }
   }

@@ -51,15 +51,18 @@ interface SeenFailure extends Failure {
  */
 export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: InitContext): Promise<void> {
   const options = parseSettings(plan.draft.values);
+  // A daemon that listens on all addresses (`:2112`, `0.0.0.0:2112` or `[::]:2112`) is reached at the loopback address.
   const url = `http://${options.http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
   const stateDir = options.stateDir ?? stateDirectory(options, SERVICE_FOLDERS.state);
   const address = { nats: natsAccess(options), stateDir, cluster: plan.name };
+  // The returned function throws if the service has stopped.
   const requireRunning = startService();
-  const [startedAtMs, beganMs] = [Date.now(), monotonicMs()];
+  const [startedAtMs, startedMonotonicMs] = [Date.now(), monotonicMs()];
   const persistence = new LastingFailure();
-  let [shownMs, wasReady] = [beganMs, false];
+  let [shownMs, wasReady] = [startedMonotonicMs, false];
   let failure: SeenFailure | undefined;
-  const giveUp = (what: LocalizedText): EtcdOpsError => (failure ? cannotBackUp(failure) : serviceFailure(what));
+  const timeoutError = (what: LocalizedText): EtcdOpsError =>
+    failure ? cannotBackUpError(failure) : serviceFailure(what);
 
   const probe = async (): Promise<boolean> => {
     requireRunning();
@@ -68,24 +71,30 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
     const hasBackupOrError = isReady && (await orError(() => hasCurrentBackup(plan, signal)));
     if (hasBackupOrError === true) return true;
     wasReady ||= isReady;
-    const current = isEtcdOpsError(hasBackupOrError)
+    const currentFailure = isEtcdOpsError(hasBackupOrError)
       ? failureOf(hasBackupOrError)
       : services?.find((one) => one.failure)?.failure;
-    failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(address, startedAtMs));
+    // Without a failure in the health response, ask the service for its last failed task, provided that it has responded.
+    failure = currentFailure
+      ? { ...currentFailure, atMs: Date.now() }
+      : services && (await askForFailure(address, startedAtMs));
     // If the health request timed out, the service may still be failing. So the failure seen in earlier polls is not forgotten.
-    if (services !== undefined && persistence.note(failure)) throw cannotBackUp(failure!);
+    if (services !== undefined && persistence.note(failure)) throw cannotBackUpError(failure!);
 
-    const waitedMs = monotonicMs() - beganMs;
-    if (!wasReady && waitedMs > START_MS_MAX) throw giveUp({ en: 'has not become ready', zh: '未能就绪' });
+    const waitedMs = monotonicMs() - startedMonotonicMs;
+    if (!wasReady && waitedMs > START_MS_MAX) throw timeoutError({ en: 'has not become ready', zh: '未能就绪' });
     if (given.output !== 'json' && monotonicMs() - shownMs >= PROGRESS_MS) {
       shownMs = monotonicMs();
-      showProgress(waitedMs, failure === undefined ? PHASES[wasReady ? 'storing' : 'starting'] : retrying(failure));
+      showProgress(
+        waitedMs,
+        failure === undefined ? PHASES[wasReady ? 'storing' : 'starting'] : describeRetry(failure),
+      );
     }
     return false;
   };
   const timeoutMs = START_MS_MAX + options.etcdSnapshotTimeout;
   if (await pollUntil(probe, { everyMs: POLL_MS, pausesFirst: true, timeoutMs, signal })) return;
-  throw giveUp({ en: 'has not uploaded a current backup', zh: '未能上传最新的备份' });
+  throw timeoutError({ en: 'has not uploaded a current backup', zh: '未能上传最新的备份' });
 }
 
 /**
@@ -93,13 +102,13 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
  * a retry takes a long time for a large snapshot. A failure is therefore treated as persistent only if the task fails again.
  */
 export class LastingFailure {
-  #firstMs: number | undefined;
+  #failingSinceMs: number | undefined;
 
   /** Records the result of one poll, and returns whether the failure is persistent. */
   note(failure: SeenFailure | undefined): boolean {
-    this.#firstMs = failure && (this.#firstMs ?? failure.atMs);
+    this.#failingSinceMs = failure && (this.#failingSinceMs ?? failure.atMs);
     // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The service records its failures with the time of day.
-    return failure !== undefined && failure.atMs - this.#firstMs! >= persistentAfterMs(failure.code);
+    return failure !== undefined && failure.atMs - this.#failingSinceMs! >= persistentAfterMs(failure.code);
   }
 }
 
@@ -139,12 +148,12 @@ function showProgress(waitedMs: number, { en, zh }: LocalizedText): void {
   tell({ en: `  ${seconds} s: ${en}`, zh: `  ${seconds} 秒：${zh}` });
 }
 
-function retrying(failure: Failure): LocalizedText {
+function describeRetry(failure: Failure): LocalizedText {
   const { en, zh } = describeCause(failure).cause;
   return { en: `the service is retrying after an error: ${en}`, zh: `服务出错后正在重试：${zh}` };
 }
 
-function cannotBackUp(failure: Failure): EtcdOpsError {
+function cannotBackUpError(failure: Failure): EtcdOpsError {
   const { cause, remedy } = describeCause(failure);
   const advice = renderOn(remedy);
   return new EtcdOpsError('HOST_FAILED', {

@@ -51,10 +51,13 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const hasBackups = reached.clusters.some(({ cluster }) => givenName === undefined || cluster === givenName);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);
   const detectsEndpoints = !draft.has('endpoints');
+  // Look for an etcd on this machine, unless a host has its endpoints already. The second argument allows a workstation as the outcome.
   const detected =
     role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context, role === undefined && hasBackups);
+  // `way` says how etcd runs, for example as a systemd unit or as a pod of Kubernetes.
   const runtime = detected?.way ?? 'none';
   const mayBeNew = reached.clusters.length === 0 || (draft.has('endpoints') && !hasBackups);
+  // Without a role and without a local etcd, this is a workstation, unless the user may be setting up a new cluster.
   if (role === undefined && runtime === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);
 
   if (!draft.has('endpoints')) {
@@ -65,9 +68,10 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
         zh: '本机未找到 etcd。它的 URL 是什么？',
       }),
     );
-    if (!draft.has('endpoints')) throw reached.denial ?? noEtcd(draft.get('bucket')!);
+    if (!draft.has('endpoints')) throw reached.denial ?? noEtcdError(draft.get('bucket')!);
   }
   const etcd = await tryEtcd(context);
+  // If etcd is down and there are backups to restore, continue as a workstation. Any other failure ends `init`.
   if (etcd instanceof EtcdOpsError) {
     if (role === 'host' || !hasBackups || !ETCD_DOWN_CODES.has(etcd.code)) {
       throw withNote(etcd, detectsEndpoints && detected !== undefined ? describeDetected(detected) : undefined);
@@ -84,7 +88,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
   // Check that the backups belong to this etcd. A restore may have changed the cluster id, so --overwrite skips the check.
   if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
-    throw otherCluster(name);
+    throw otherClusterError(name);
   }
   const chosen = {
     name,
@@ -99,6 +103,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const hasSameRecipients =
     String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
   if (hasSameRecipients && draft.earlier.has('standby')) return chosen;
+  // Otherwise another host is setting up the cluster, so wait for its first backup.
   return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
 }
 
@@ -108,7 +113,7 @@ async function chooseStoredCluster(
 ): Promise<ChosenCluster> {
   const bucket = draft.get('bucket')!;
   const names = clusters.map(({ cluster }) => cluster);
-  if (names.length === 0) throw denial ?? noEtcd(bucket);
+  if (names.length === 0) throw denial ?? noEtcdError(bucket);
   const name =
     draft.get('clusterName') ??
     (names.length === 1 ? names[0] : await ask.choice({ en: 'Which cluster?', zh: '哪个集群？' }, names));
@@ -166,7 +171,7 @@ async function checkBackupsMatch(
   return recorded === undefined || recorded.clusterId === clusterId.toString(16);
 }
 
-function noEtcd(bucket: string): EtcdOpsError {
+function noEtcdError(bucket: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
       en: `No etcd was found on this machine, and ${bucket} contains no backups`,
@@ -179,7 +184,7 @@ function noEtcd(bucket: string): EtcdOpsError {
   });
 }
 
-function otherCluster(name: string): EtcdOpsError {
+function otherClusterError(name: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
       en: `The backups of ${name} belong to a different cluster than this etcd`,

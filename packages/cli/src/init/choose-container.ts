@@ -18,14 +18,15 @@ export async function chooseContainer(
   containers: readonly EtcdContainer[],
   mayOnlyRead = false,
 ): Promise<EtcdContainer | undefined> {
-  const given = draft.values.get('endpoints')?.flatMap((text) => text.split(',').map(addressOf));
+  const givenAddresses = draft.values.get('endpoints')?.flatMap((text) => text.split(',').map(addressOf));
   const chosen =
-    given === undefined
-      ? await askWhich({ ask, warnings }, host, containers, mayOnlyRead)
+    givenAddresses === undefined
+      ? await pickContainer({ ask, warnings }, host, containers, mayOnlyRead)
       : containers.find(
           ({ address, client }) =>
-            address !== 'guessed' && client?.endpoints.some((url) => given.includes(addressOf(url))),
+            address !== 'guessed' && client?.endpoints.some((url) => givenAddresses.includes(addressOf(url))),
         );
+  // The only container is unreachable, and the machine can be a workstation instead.
   if (chosen === undefined || (mayOnlyRead && containers.length === 1 && chosen.client === undefined)) {
     return undefined;
   }
@@ -57,7 +58,8 @@ export async function chooseContainer(
   return chosen;
 }
 
-async function askWhich(
+/** Picks a container if no endpoints are given, and asks the user if the choice is not obvious. Undefined means the host's own etcd. */
+async function pickContainer(
   { ask, warnings }: Pick<InitContext, 'ask' | 'warnings'>,
   { etcd, client }: Pick<HostFacts, 'etcd' | 'client'>,
   containers: readonly EtcdContainer[],
@@ -91,6 +93,7 @@ async function askWhich(
       en: `Several containers run etcd here: ${labels.join(', ')}. Without --endpoints, ${defaultEndpoint} is used.`,
       zh: `本机有多个容器在运行 etcd：${labels.join('、')}。未给出 --endpoints 时，使用 ${defaultEndpoint}。`,
     });
+    // A guessed address does not prove that this container is the one that serves the endpoint.
     return served?.address === 'guessed' ? undefined : served;
   }
   throw new EtcdOpsError('USAGE', {

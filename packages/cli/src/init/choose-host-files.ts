@@ -53,6 +53,7 @@ export async function chooseHostFiles(
 ): Promise<string[]> {
   const { given, draft, ask, environment, warnings } = context;
   const { controlPlaneFiles: configured, withFiles = [], filesExclude = [] } = await draft.options();
+  // `isRequested` is true or false if a flag or the configuration file decides, and undefined otherwise.
   const isRequested = given.controlPlaneFiles ?? (draft.has('controlPlaneFiles') ? configured : undefined);
   // Do not ask a user who already backs up files with --with-files.
   if (isRequested === undefined && (isKubernetes !== true || withFiles.length > 0)) {
@@ -81,6 +82,7 @@ export async function chooseHostFiles(
   }
   // The setting `standby` in the existing file shows that `init` has set up this host before.
   const isDefault = !draft.earlier.has('standby') && (stored === undefined || recorded !== undefined);
+  // `answer` is undefined if the user was not asked, and the default then applies.
   const answer = isRequested ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault));
   if (!(answer ?? isDefault)) {
     return skipFiles(REMEDIES.off);
@@ -118,6 +120,7 @@ async function chooseRecipients(
   recorded: readonly string[] = [],
 ): Promise<readonly string[]> {
   const savedRecipients = draft.earlier.get('filesRecipients') ?? [];
+  // A saved recipient that does not also encrypt the backups was chosen for these files alone, and is kept.
   const filesOnlyRecipients = savedRecipients.filter(
     (one) => draft.earlier.get('encryptionRecipients')?.includes(one) !== true,
   );

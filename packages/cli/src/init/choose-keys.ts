@@ -55,20 +55,21 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
   const path = resolve(given.recoveryKeyFile ?? `${encodeClusterName(cluster)}-recovery-key.txt`);
   const userKey = await identitiesOf({ identityFile: given.identityFile ?? [] });
   const userRecipients = [...(given.encryptionRecipients ?? []), ...(userKey?.confirmed ?? [])];
+  // The settings already have recipients, so no key is created. Return the recovery key file only if it is still in use.
   if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-    // After a key rotation, the recovery key file still contains the old key. `init` must not tell the user to keep that key as the
-    // recovery key.
+    // After a key rotation, the recovery key file still contains the old key, which `init` must not tell the user to keep.
     const found = existsSync(path) ? await orError(() => Identities.fromFiles([path])) : undefined;
     if (found === undefined || isEtcdOpsError(found)) return undefined;
     const used = await readOwnRecipients(draft);
     return found.recipients.some((one) => used?.includes(one)) ? { path } : undefined;
   }
 
+  // Keep the daemon's key if this host has one, and generate it otherwise.
   adoptExistingKey(draft);
   const hostKeys = await identitiesOf(await draft.options());
-  const current = hostKeys?.only((await readOwnRecipients(draft)) ?? hostKeys.confirmed).recipients ?? [];
-  const newKey = current.length > 0 ? undefined : await Identities.generate({ beside: userRecipients });
-  const daemonRecipients = newKey?.recipients ?? current;
+  const existingRecipients = hostKeys?.only((await readOwnRecipients(draft)) ?? hostKeys.confirmed).recipients ?? [];
+  const newKey = existingRecipients.length > 0 ? undefined : await Identities.generate({ beside: userRecipients });
+  const daemonRecipients = newKey?.recipients ?? existingRecipients;
   const encryptTo = async (others: readonly string[], recoveryKey: Identities | undefined): Promise<void> => {
     const confirmed = (await checkRecipients([...daemonRecipients, ...others])).texts;
     draft.set('encryptionRecipients', confirmed);
@@ -78,10 +79,13 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
     await encryptTo(userRecipients, userKey);
     return undefined;
   }
-  const isWritten = existsSync(path);
-  const recovery = await (isWritten ? Identities.fromFiles([path]) : Identities.generate({ beside: daemonRecipients }));
+  // Without a key from the user, generate the recovery key, or reuse the file that an earlier run has written.
+  const fileExists = existsSync(path);
+  const recovery = await (fileExists
+    ? Identities.fromFiles([path])
+    : Identities.generate({ beside: daemonRecipients }));
   await encryptTo(recovery.confirmed, recovery);
-  return isWritten ? { path } : { path, text: recovery.keyFileText() };
+  return fileExists ? { path } : { path, text: recovery.keyFileText() };
 }
 
 /**
@@ -105,19 +109,22 @@ export async function obtainKey(
   const checkKey = async (identities: Identities | undefined, accepted?: readonly string[]) => {
     if (!lacksBackup) return await findDecryptionError(store, cluster, identities, accepted);
     const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
-    return fits ? undefined : unfinishedSetUp(cluster);
+    return fits ? undefined : unfinishedSetUpError(cluster);
   };
+  // 1. Unencrypted backups need no key, although a host may turn encryption on with --encryption-recipients.
   if (encryption === undefined && (await checkKey(undefined)) === undefined && !expectsEncryption(context)) {
     if (etcd !== undefined && encryptionRecipients !== undefined) {
       await chooseRecipients(context, store, { cluster, recorded, confirmed: encryptionRecipients, decryptable: [] });
     }
     return undefined;
   }
+  // 2. A host needs the recipients. If the bucket does not list them, the user must give them.
   if (etcd !== undefined && (savedRecipients ?? encryptionRecipients) === undefined) {
     if (encryption?.recipientsFile !== undefined) throw unknownRecipients(encryption.recipientsFile);
     if (stored?.spec === undefined && given.encrypt) throw unrecordedRecipients(cluster);
   }
 
+  // 3. Find a key that decrypts the backups: this host's own, or else one from the user.
   adoptExistingKey(draft);
   const hostKeys = await identitiesOf(await draft.options());
   // Another host may have been unable to verify this host's public key, and so did not encrypt the newest backup to it. Accept that backup
@@ -133,44 +140,52 @@ export async function obtainKey(
   if (userKey === undefined && hostKeysError !== undefined) throw hostKeysError;
   const key = userKey ?? (savedRecipients === undefined ? hostKeys : hostKeys?.confirming(savedRecipients));
   // If `init` failed on the first host, the user may never have seen the recovery key.
-  if (key === undefined && lacksBackup) throw unfinishedSetUp(cluster);
+  if (key === undefined && lacksBackup) throw unfinishedSetUpError(cluster);
   if (key === undefined) warnOfMissingKey(context);
 
+  // 4. Confirm the recipients that the bucket records, and read the secrets that the other hosts share.
   const commandKeys = given.identityCommand && (await identitiesOf({ identityCommand: given.identityCommand }));
-  const named = [...(encryptionRecipients ?? []), ...(commandKeys ? commandKeys.only(recorded).recipients : [])];
-  const evidence = { cluster, recorded, key, named, fingerprint };
+  const namedRecipients = [
+    ...(encryptionRecipients ?? []),
+    ...(commandKeys ? commandKeys.only(recorded).recipients : []),
+  ];
+  const evidence = { cluster, recorded, key, named: namedRecipients, fingerprint };
   const { recipients: confirmed, secrets } = await confirmRecipients(store, evidence);
-  const added = userKey === undefined ? [] : [secrets?.keys];
+  // 5. Decide which private keys to save on this machine.
+  const keysToSave = userKey === undefined ? [] : [secrets?.keys];
   // The user's key is saved only if it is not a confirmed recipient, or if no daemon key can decrypt the backups.
-  if (userKey?.recipients.some((one) => confirmed.includes(one)) === false) added.push(userKey);
+  if (userKey?.recipients.some((one) => confirmed.includes(one)) === false) keysToSave.push(userKey);
   else if (userKey !== undefined) {
-    const isConfirmed = secrets?.keys.recipients.some((one) => confirmed.includes(one)) === true;
+    const isSharedKeyConfirmed = secrets?.keys.recipients.some((one) => confirmed.includes(one)) === true;
+    // A daemon key can be derived from the recovery key, so that the recovery key itself need not be saved.
     const derived = await deriveDaemonKey(userKey.only(confirmed), cluster);
     const canDecrypt = async (keys: Identities | undefined) =>
       keys !== undefined && (await checkKey(keys)) === undefined;
     if (!(await canDecrypt(secrets?.keys)) && !(await canDecrypt(hostKeys)) && !(await canDecrypt(derived))) {
-      added.push(userKey);
+      keysToSave.push(userKey);
       warnings.push(KEY_IS_KEPT);
     } else if (
-      !isConfirmed &&
+      !isSharedKeyConfirmed &&
       !confirmed.includes(derived.recipients[0]!) &&
       (savedRecipients === undefined || given.overwrite)
     ) {
+      // No confirmed daemon key exists yet, so the derived key becomes a recipient.
       confirmed.unshift(...derived.recipients);
     }
-    added.push(derived.only(confirmed));
+    keysToSave.push(derived.only(confirmed));
   }
+  // 6. A host also sets the recipients of its own backups.
   if (etcd !== undefined) {
-    const ofKeys = [hostKeys, ...added].flatMap((keys) => keys?.recipients ?? []);
+    const ownedRecipients = [hostKeys, ...keysToSave].flatMap((keys) => keys?.recipients ?? []);
     await chooseRecipients(context, store, {
       ...evidence,
       confirmed,
-      decryptable: ofKeys,
+      decryptable: ownedRecipients,
       isAuthentic: secrets?.isAuthentic === true,
     });
   }
   const used = (await readOwnRecipients(draft)) ?? confirmed;
-  await updateKeyFile(draft, { cluster, added, confirmed: used, recoveryKey: userKey, secrets });
+  await updateKeyFile(draft, { cluster, added: keysToSave, confirmed: used, recoveryKey: userKey, secrets });
   return secrets;
 }
 
@@ -221,7 +236,7 @@ async function readDroppedEncryption(
   return parseRecordedSpec(dropped?.before)?.encryption;
 }
 
-function unfinishedSetUp(cluster: string): EtcdOpsError {
+function unfinishedSetUpError(cluster: string): EtcdOpsError {
   return new EtcdOpsError('IDENTITY_MISSING', {
     message: {
       en: `Another run of init has created the keys for ${cluster}, but has not uploaded a backup yet`,

@@ -19,7 +19,6 @@ import { takeCredentials, textOf } from './shell-credentials.ts';
  * Completes the settings of the off-site store. Its address comes from a flag, from the existing configuration file, or from the
  * authenticated secrets that the other hosts share through the bucket. The bucket's `cluster.json` also lists off-site stores, but an
  * attacker could forge that file. `cluster.json` is therefore used only to detect that this host is missing an off-site address.
- * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function chooseOffsite(
   context: InitContext,
@@ -29,6 +28,7 @@ export async function chooseOffsite(
   const { draft, warnings, signal } = context;
   const isRecorded = stored?.spec?.destinations?.some((one) => one.name === OFFSITE) === true;
   const shared = secrets?.isAuthentic === true ? secrets.fields : undefined;
+  // This host has no address for the off-site copy, although the cluster has one.
   if (!draft.has('offsiteBucket') && (isRecorded || shared?.['offsiteBucket'] !== undefined)) {
     // If the primary store is itself the off-site copy, there is no further copy to configure.
     if ((await readReplicaReceipt(store, name, signal)) !== undefined) return undefined;
@@ -38,6 +38,7 @@ export async function chooseOffsite(
         en: `The store records that ${name} has an off-site copy, but the copy's location cannot be confirmed on this machine`,
         zh: `存储中记录 ${name} 有异地副本，但本机无法确认其位置`,
       };
+      // A new host must not run without the copy. A workstation, or a host that is already set up, only gets a warning.
       if (etcd !== undefined && shared === undefined && !draft.earlier.has('standby')) {
         throw missingAnswer(message, '--offsite-bucket');
       }
@@ -72,6 +73,7 @@ export async function chooseOffsite(
       },
     });
   }
+  // This run adds or removes the off-site copy of an existing cluster, which the other hosts must do too.
   if (
     etcd !== undefined &&
     stored !== undefined &&
@@ -101,16 +103,20 @@ async function chooseConnection(
   const fromShell = await readStoreEnvironment(location.provider, environment);
   // If the primary and the off-site store have the same provider, that provider's environment variables belong to the primary store.
   const offsiteOnly = location.provider === options.storageProvider ? undefined : fromShell;
+  // The shell's credentials may renew the saved ones, if they are meant for the off-site store or if both stores share a key.
   const renewal =
     offsiteOnly ?? (hadSameKeys(draft) ? { ...fromShell, endpoint: undefined, region: undefined } : undefined);
   if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);
+  // This host has already been set up for this bucket.
   if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
+  // The off-site store uses the connection of the primary store.
   if (sharesConnection(options, location)) return false;
   if (!isShared && !draft.has('offsiteEndpoint')) {
     draft.setDefault('offsiteEndpoint', offsiteOnly?.endpoint);
     draft.setDefault('offsiteRegion', offsiteOnly?.region);
   }
   draft.setDefault('offsiteCacert', fromShell.caFile && resolve(fromShell.caFile));
+  // The credentials come from the first of these: the settings, a credentials file of the shell, the shell's keys, and a prompt.
   if (draft.has('offsiteCredentialsFile')) return true;
   if (offsiteOnly?.path !== undefined && statSync(offsiteOnly.path, { throwIfNoEntry: false })?.isFile() === true) {
     takeCredentials(draft, 'offsite', offsiteOnly);
@@ -129,6 +135,8 @@ async function chooseConnection(
 
 /** Returns whether the primary and off-site stores have used the same access key so far. If so, a new key replaces it for both stores. */
 function hadSameKeys({ earlier }: SettingsDraft): boolean {
-  const [first, second] = ['store', 'offsite'].map((of) => textOf(earlier.get(`${of}CredentialsFile`)?.[0] ?? ''));
-  return first !== '' && first === second;
+  const [ofPrimary, ofOffsite] = ['store', 'offsite'].map((of) =>
+    textOf(earlier.get(`${of}CredentialsFile`)?.[0] ?? ''),
+  );
+  return ofPrimary !== '' && ofPrimary === ofOffsite;
 }

@@ -41,8 +41,8 @@ export async function chooseReceiver(
   if (url !== undefined) {
     draft.setSecret('notifyUrlFile', url);
     draft.setDefault('notifyLanguage', terminalLanguage());
-    const needsKey = URL.canParse(url) && isPagerDuty(new URL(url)) && !draft.has('notifySecretFile');
-    const key = needsKey
+    const needsPagerDutyKey = URL.canParse(url) && isPagerDuty(new URL(url)) && !draft.has('notifySecretFile');
+    const key = needsPagerDutyKey
       ? await ask.secret({
           en: 'What is the PagerDuty integration key?',
           zh: 'PagerDuty 的集成密钥（integration key）是什么？',
@@ -54,14 +54,15 @@ export async function chooseReceiver(
   }
   checkUnsavedUrls(draft);
   // An existing Microsoft workflow already receives the JSON format, so only a new webhook is switched to the Teams format.
-  const isNew = !otherHostsNotify && !draft.earlier.has('notifyUrlFile') && !draft.earlier.has('notifyUrl');
-  if (isNew && !draft.has('notifyFormat') && namesWorkflow(draft)) {
+  const isNewWebhook = !otherHostsNotify && !draft.earlier.has('notifyUrlFile') && !draft.earlier.has('notifyUrl');
+  if (isNewWebhook && !draft.has('notifyFormat') && isWorkflowUrl(draft)) {
     draft.set('notifyFormat', 'teams');
     warnings.push({
       en: 'The webhook looks like a Teams workflow, so messages use the Teams format. For a custom workflow, add --notify-format json.',
       zh: '该 webhook 被视为 Teams 的工作流。若是自建的流程，请加上 --notify-format json。',
     });
   }
+  // These receivers are in the bucket, but `adoptReceivers` has not taken them, because they are not authenticated.
   const ignored = (['notifyUrlFile', 'heartbeatUrlFile'] as const)
     .filter((key) => secrets?.fields[key] !== undefined && !draft.has(key) && !removed.includes(key))
     .map((key) => `${URL.parse(secrets!.fields[key]!.trim())?.host ?? '?'} (--${flagName(key)})`);
@@ -87,7 +88,7 @@ export async function chooseReceiver(
   }
 }
 
-function namesWorkflow(draft: SettingsDraft): boolean {
+function isWorkflowUrl(draft: SettingsDraft): boolean {
   try {
     return isMicrosoftWorkflow(new URL(draft.readSecret('notifyUrlFile') ?? ''));
   } catch {

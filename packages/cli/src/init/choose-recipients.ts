@@ -30,6 +30,7 @@ export async function chooseRecipients(
   const { cluster, recorded, confirmed, decryptable, key, fingerprint } = options;
   const named = given.encryptionRecipients ?? [];
   let recipients = [...(draft.values.get('encryptionRecipients') ?? []), ...named];
+  // This host has no recipients yet, so it takes them from the bucket.
   if (!draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
     const hasNoKey = key === undefined && fingerprint === undefined && named.length === 0;
     // Ansible playbooks add hosts without any key, and expect one recovery key to decrypt all backups.
@@ -38,6 +39,7 @@ export async function chooseRecipients(
     if (recipients.length === 0) throw noRecipient(cluster);
     if (hasNoKey) warnings.push(unconfirmedRecipients(recipients));
   } else if (!draft.has('encryptionRecipientsFile')) {
+    // This host has its own list. Check that it omits no confirmed recipient. `lockedOut` are those whose keys this host does not hold.
     const missing = confirmed.filter((one) => recorded.includes(one) && !recipients.includes(one));
     const lockedOut = missing.filter((one) => !decryptable.includes(one));
     // The hosts share secrets through the bucket. If these secrets are not authenticated (they have no MAC), the list of confirmed

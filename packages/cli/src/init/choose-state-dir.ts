@@ -55,15 +55,17 @@ export async function chooseStateDir(
     if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, userStateRoot));
     return undefined;
   }
-  const folder = `folder-${createHash('sha256').update(storeSpec.bucket).digest('hex').slice(0, 12)}`;
+  // Each local store gets its own state folder, which is named by a hash of the store's path.
+  const folderOfStore = `folder-${createHash('sha256').update(storeSpec.bucket).digest('hex').slice(0, 12)}`;
   draft.set(
     'stateDir',
-    join(service === undefined ? userStateRoot : SERVICE_FOLDERS.state, folder, encodeClusterName(name)),
+    join(service === undefined ? userStateRoot : SERVICE_FOLDERS.state, folderOfStore, encodeClusterName(name)),
   );
 
   const formerStateDir = stateDirectory(options);
   const daemons = [...registeredDaemons(environment), ...stoppedDaemons(environment)];
   const wasHost = draft.earlier.has('standby') || service?.settings.has('bucket') === true;
+  // Move the old state directory only if it exists, and if this host has used it.
   if (!existsSync(formerStateDir) || !(wasHost || daemons.some(({ stateDir }) => stateDir === formerStateDir))) {
     return undefined;
   }
@@ -74,6 +76,7 @@ export async function chooseStateDir(
   return isLinked || (await isUsedByOtherHost(formerStateDir, plan)) ? undefined : formerStateDir;
 }
 
+/** Returns whether a running daemon on another host has the writer ID of this state directory, and therefore shares the directory. */
 async function isUsedByOtherHost(stateDir: string, { store, storeSpec, name }: StatePlan): Promise<boolean> {
   const state = await new FenceFiles(stateDir, { name, store: storeSpec }).readState();
   const writers = await readWriters(store, name, await listWriters(store, name));

@@ -22,21 +22,21 @@ const FLAGLESS_VARIABLES = [
  */
 export function chooseVariables(context: InitContext): void {
   const { given, draft, environment, unitEnvironment = {} } = context;
-  const unrelated = findOtherChanges(context);
-  const isNew = (name: string): boolean => valueOf(name, unitEnvironment) === undefined;
+  const otherChanges = findOtherChanges(context);
+  const isNew = (name: string): boolean => readVariable(name, unitEnvironment) === undefined;
   const differing = [...readShellVariables(environment)].filter(([name, value]) => {
-    const saved = valueOf(name, unitEnvironment);
+    const saved = readVariable(name, unitEnvironment);
     // CA files are compared by content, because the service may use a copy at another path.
     return saved === undefined || (CA_VARIABLES.includes(name) ? textOf(saved) !== textOf(value) : saved !== value);
   });
   for (const [name, value] of differing) {
-    if (unrelated.length === 0 && (isNew(name) || given.overwrite)) draft.variables.set(name, value);
+    if (otherChanges.length === 0 && (isNew(name) || given.overwrite)) draft.variables.set(name, value);
   }
   const unsaved = differing.map(([name]) => name).filter((name) => !draft.variables.has(name));
   if (unsaved.length === 0) return;
   const reason =
-    unrelated.length > 0
-      ? needsOwnCall(unrelated)
+    otherChanges.length > 0
+      ? needsOwnCall(otherChanges)
       : { en: 'to use them, run init again with --overwrite', zh: '如需改用它们，请带上 --overwrite 再次运行 init' };
   draft.notTaken.push({
     en: `These environment variables of this shell differ from the service's, and are NOT saved in ${VARIABLES_FILE}: ${unsaved.join(', ')}; ${reason.en}.`,
@@ -58,8 +58,8 @@ export function chooseRegionVariables(context: InitContext, stores: readonly (St
       : (providerOf(store.provider).regionVariables ?? []),
   );
   for (const name of names) {
-    const value = valueOf(name, environment);
-    if (value !== undefined && valueOf(name, unitEnvironment) === undefined) draft.variables.set(name, value);
+    const value = readVariable(name, environment);
+    if (value !== undefined && readVariable(name, unitEnvironment) === undefined) draft.variables.set(name, value);
   }
 }
 
@@ -72,10 +72,10 @@ function findOtherChanges(context: InitContext): string[] {
 }
 
 function readShellVariables(environment: InitContext['environment']): Map<string, string> {
-  const hasProxy = ['HTTP_PROXY', 'HTTPS_PROXY'].some((name) => valueOf(name, environment) !== undefined);
+  const hasProxy = ['HTTP_PROXY', 'HTTPS_PROXY'].some((name) => readVariable(name, environment) !== undefined);
   const found = new Map<string, string>();
   for (const name of [...(hasProxy ? PROXY_VARIABLES : []), ...CA_VARIABLES, ...FLAGLESS_VARIABLES]) {
-    const value = valueOf(name, environment);
+    const value = readVariable(name, environment);
     if (value === undefined) continue;
     if (!CA_VARIABLES.includes(name)) found.set(name, value);
     else if (existsSync(value)) found.set(name, resolve(value));
@@ -84,7 +84,7 @@ function readShellVariables(environment: InitContext['environment']): Map<string
 }
 
 /** Reads an environment variable. For proxies, the lower-case name takes precedence, as it does in the store clients. */
-function valueOf(name: string, environment: InitContext['environment']): string | undefined {
+function readVariable(name: string, environment: InitContext['environment']): string | undefined {
   const lowerCase = PROXY_VARIABLES.includes(name) ? environment[name.toLowerCase()] : undefined;
   return (lowerCase || environment[name])?.trim() || undefined;
 }

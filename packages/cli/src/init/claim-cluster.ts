@@ -57,10 +57,9 @@ export async function claimCluster(plan: InitPlan, context: InitContext): Promis
   // own first attempt.
   const winner = await readClusterRecord(store, cluster, { signal });
   if (isDeepStrictEqual(winner, decodeClusterRecord(body))) return;
-  // If the hosts share a directory, the host that created the record may have adopted this host's recovery key file. That file must then be
-  // kept.
-  const theirs = parseRecordedSpec(winner?.spec)?.encryption?.recipients ?? [];
-  const isUsed = spec.encryption?.recipients?.some((one) => theirs.includes(one)) === true;
+  // If the hosts share a directory, the winning host may have adopted this host's recovery key file. That file must then be kept.
+  const winnersRecipients = parseRecordedSpec(winner?.spec)?.encryption?.recipients ?? [];
+  const isUsed = spec.encryption?.recipients?.some((one) => winnersRecipients.includes(one)) === true;
   if (recoveryKey?.text !== undefined && !isUsed) await rm(recoveryKey.path, { force: true });
   throw new ClaimLost(cluster);
 }
@@ -77,10 +76,10 @@ export async function createRecord(
   }
   const { bucket } = storeSpec;
   const path = join(bucket, key);
-  const created = [bucket, dirname(path), path].filter((one) => !existsSync(one));
+  const newPaths = [bucket, dirname(path), path].filter((one) => !existsSync(one));
   await makeDirectories(dirname(bucket), 0o755);
   const outcome = await store.put(key, body, { ifAbsent: true, signal });
   // A network share may not support chown. The first backup shows whether the service can write.
-  for (const one of created) await chown(one, service.uid, service.gid).catch(() => undefined);
+  for (const one of newPaths) await chown(one, service.uid, service.gid).catch(() => undefined);
   return outcome;
 }

@@ -34,7 +34,6 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
  * Protects production's off-site copy during `init`. A host that only runs a recovery drill must not write to that copy, neither as its
  * primary store nor as its off-site store. A host that really replaces production takes over the off-site copy by writing copy receipts.
  * Returns the receipts to write, as a map from object key in the primary store to receipt.
- * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or an error of either store.
  */
 export async function planTakeover(
   context: InitContext,
@@ -42,8 +41,10 @@ export async function planTakeover(
 ): Promise<Map<string, CopyReceipt>> {
   const { given, draft, signal } = context;
   const receipts = new Map<string, CopyReceipt>();
+  // A receipt counts as this host's own only if `init` has already set up this host with an off-site copy.
   const ownHost = draft.earlier.has('offsiteBucket') && draft.earlier.has('standby') ? hostname() : undefined;
   const [formerName = cluster] = draft.earlier.get('clusterName') ?? [];
+  // A new cluster name must not be added to a saved store that is the off-site copy of the former cluster.
   if (formerName !== cluster && given.bucket === undefined && (await readReplicaReceipt(source, formerName, signal))) {
     const message = {
       en: `The store in the saved settings is the off-site copy of ${formerName}, so the new cluster needs a different store`,
@@ -51,6 +52,7 @@ export async function planTakeover(
     };
     throw missingAnswer(message, '--bucket');
   }
+  // Case 1: the primary store is itself an off-site copy. This host takes it over by marking its receipt as promoted.
   const replicaReceipt = await readReplicaReceipt(source, cluster, signal);
   if (replicaReceipt !== undefined) {
     requireAbandoned(context, source, { cluster, receipt: replicaReceipt, isOwn: replicaReceipt.host === ownHost });
@@ -62,6 +64,7 @@ export async function planTakeover(
     });
   }
   if (offsite === undefined) return receipts;
+  // Case 2: the off-site store already has backups of this cluster, so this host must be entitled to continue them.
   // Ignore a store endpoint in the shell's environment variables, because it may belong to the primary store and not to the off-site store.
   using _variables = replaceVariables(plannedEnvironment(context), isEndpointVariable);
   await using target = await openGivenStore(offsite.store);
@@ -71,17 +74,19 @@ export async function planTakeover(
     // A dry run of the copy fails if the target contains the backups of a different cluster.
     const identities = async () => await identitiesOf(await draft.options());
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
-  } else if (!isMove || followsOther(copyReceipts, ownHost)) throw hasOtherBackups(target, cluster);
+  } else if (!isMove || followsOther(copyReceipts, ownHost)) throw otherBackupsError(target, cluster);
+  // `followsOther` means that the off-site copy was last updated from another primary store.
   if (!followsOther(copyReceipts, ownHost)) {
     // A matching copy receipt does not prove that this is production's primary store. A duplicate of that store holds an identical receipt
     // until production makes its next off-site copy.
     const isMoved = stored?.spec === undefined ? isMove : !isSameLocation(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
-      throw mayBeRehearsal(draft.get('offsiteBucket')!);
+      throw mayBeDrillError(draft.get('offsiteBucket')!);
     }
     return receipts;
   }
+  // Take over the copy by adopting its receipt, once the other store has stopped updating it.
   requireAbandoned(context, target, { cluster, receipt: copyReceipts.received!, isOwn: false });
   return receipts.set(receiptKey(cluster, offsite.name), { ...copyReceipts.received!, pins: [] });
 }
@@ -97,6 +102,7 @@ export async function probeOffsite(
   warnings.push(...found.map(({ en, zh }) => ({ en: `Off-site store: ${en}`, zh: `异地存储：${zh}` })));
 }
 
+/** Refuses a takeover unless the user has confirmed it with --overwrite and --offsite-bucket, and the receipt is abandoned or our own. */
 function requireAbandoned(
   { given }: InitContext,
   { description: location }: ObjectStore,
@@ -104,7 +110,7 @@ function requireAbandoned(
 ): void {
   const abandonedAtMs = isOwn ? 0 : Date.parse(startedAt) + ABANDONED_MS;
   if (given.overwrite && given.offsiteBucket !== undefined && Date.now() >= abandonedAtMs) return;
-  const [last, free, key] = [
+  const [updatedAt, abandonedAt, key] = [
     formatTime(startedAt),
     formatTime(new Date(abandonedAtMs).toISOString()),
     receiptKey(cluster),
@@ -113,13 +119,13 @@ function requireAbandoned(
     Date.now() >= abandonedAtMs
       ? { en: '', zh: '' }
       : {
-          en: ` To replace ${host}, wait until ${free}, or first delete ${key} from the off-site copy.`,
-          zh: `这须等到 ${free} 之后，或先删除副本中的 ${key}。`,
+          en: ` To replace ${host}, wait until ${abandonedAt}, or first delete ${key} from the off-site copy.`,
+          zh: `这须等到 ${abandonedAt} 之后，或先删除副本中的 ${key}。`,
         };
   throw new EtcdOpsError('REPOSITORY_IN_USE', {
     message: {
-      en: `${location} is the off-site copy of another store, and ${host} last updated it at ${last}`,
-      zh: `${location} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
+      en: `${location} is the off-site copy of another store, and ${host} last updated it at ${updatedAt}`,
+      zh: `${location} 是另一个存储的异地副本，${host} 最近一次于 ${updatedAt} 更新`,
     },
     remedy: {
       en: `To restore from this copy, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to "none".${wait.en}`,
@@ -128,7 +134,7 @@ function requireAbandoned(
   });
 }
 
-function mayBeRehearsal(bucket: string): EtcdOpsError {
+function mayBeDrillError(bucket: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
       en: `init cannot tell whether this host may write to the off-site copy ${bucket}. The store in --bucket may be the production store, or may be only a duplicate of it`,
@@ -141,7 +147,7 @@ function mayBeRehearsal(bucket: string): EtcdOpsError {
   });
 }
 
-function hasOtherBackups({ description: location }: ObjectStore, cluster: string): EtcdOpsError {
+function otherBackupsError({ description: location }: ObjectStore, cluster: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
       en: `${location} has backups of ${cluster}, but the primary store has none`,

@@ -38,6 +38,7 @@ export async function findLostAccess(
   if (!hasBackupsOrError && (await findBackups(saved, cluster)) === true) {
     return { en: `they give no access to the backups of ${cluster}`, zh: `用它们找不到 ${cluster} 的备份` };
   }
+  // Write access is lost only if the offered credentials cannot write and the saved ones can.
   if (!trial.mayWrite || (await canWrite(offered, trial)) || !(await canWrite(saved, trial))) return undefined;
   return { en: `they cannot write to ${offered.bucket}`, zh: `它们无法写入 ${offered.bucket}` };
 }

@@ -19,7 +19,7 @@ type Environment = InitContext['environment'];
 export const LAUNCHER_VARIABLES =
   /^(?:LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER|DISK_RESERVE_BYTES|SPOOL_DIR|TEST_TIMEOUT_FACTOR))$/;
 /** The environment variables that a platform such as Kubernetes sets for all processes, instead of an access key. */
-const OF_PLATFORM = /_TOKEN_(?:FILE|CREDENTIALS)$|^AWS_CONTAINER_/;
+const PLATFORM_VARIABLES = /_TOKEN_(?:FILE|CREDENTIALS)$|^AWS_CONTAINER_/;
 
 /** Returns whether an environment variable contains the address of a store. `init` saves the address as a setting of that store. */
 export function isEndpointVariable(name: string): boolean {
@@ -33,6 +33,7 @@ export function isConnectionVariable(name: string): boolean {
 
 /** Returns the environment variables that the service will have once the draft is saved. */
 export function plannedEnvironment({ draft, unitEnvironment = {} }: InitContext): Environment {
+  // A new variable also replaces its lower-case form, such as `https_proxy`.
   const kept = Object.entries(unitEnvironment).filter(([name]) => !draft.variables.has(name.toUpperCase()));
   return Object.fromEntries([...kept, ...draft.variables]);
 }
@@ -49,7 +50,7 @@ export function daemonEnvironment(
     etcd === undefined || (storeSpec.provider !== 'Local' && credentialsPath(draft, 'store') === undefined);
   const isLeftOut = (name: string): boolean =>
     (/^(?:ETCD_OPS|ETCDCTL)_/.test(name) && !LAUNCHER_VARIABLES.test(name)) ||
-    (!usesShellKeys && (isKeyVariable(name) || isEndpointVariable(name)) && !OF_PLATFORM.test(name));
+    (!usesShellKeys && (isKeyVariable(name) || isEndpointVariable(name)) && !PLATFORM_VARIABLES.test(name));
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !isLeftOut(name)));
 }
 
@@ -71,6 +72,7 @@ export function describeShellOnly(context: InitContext): LocalizedText {
   const { draft, environment } = context;
   const planned = plannedEnvironment(context);
   const hasSavedKeys = draft.credentialSources.size > 0;
+  // List the connection variables that only the shell has, except those that `init` has saved as settings.
   const names = Object.keys(environment).filter(
     (name) =>
       isConnectionVariable(name) &&

@@ -19,7 +19,6 @@ const SUGGESTED_FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/re
  * When `init` runs in a container, checks whether keys or local backups would be written to paths that are deleted with the container. The
  * function throws if two conditions hold: the container uses the etcd-ops image, and a new recovery key or the backups would be lost as
  * soon as `init` exits. In all other cases it only warns.
- * @throws EtcdOpsError USAGE
  */
 export function refuseEphemeralPaths(
   { draft, environment, warnings }: Pick<InitContext, 'draft' | 'environment' | 'warnings'>,
@@ -31,9 +30,10 @@ export function refuseEphemeralPaths(
     return;
   }
   const mounts = parseMounts(readFileSync(mountList, 'utf8'), marker === IMAGE_MARKER);
-  const daemonKey = draft.secretPath('identityFile');
-  const lost = [newRecoveryKey, draft.secrets.has(daemonKey) ? daemonKey : undefined, localBucket]
+  const daemonKeyPath = draft.secretPath('identityFile');
+  const lost = [newRecoveryKey, draft.secrets.has(daemonKeyPath) ? daemonKeyPath : undefined, localBucket]
     .filter((path) => path !== undefined)
+    // The last matching mount is the most deeply nested one, and so the one that contains the path.
     .filter((path) => mounts.findLast(({ point }) => existingPart(path).startsWith(point))?.isEphemeral === true);
   if (lost.length === 0) {
     return;
@@ -47,7 +47,7 @@ export function refuseEphemeralPaths(
     zh: `请把密钥和备份放在主机目录或具名卷中。对于密钥，可挂载到 /keys 并加上 ${SUGGESTED_FLAGS}`,
   };
   // Losing only the daemon's key is not fatal, because the recovery key also decrypts the backups.
-  const isFatal = newRecoveryKey !== undefined && lost.some((path) => path !== daemonKey);
+  const isFatal = newRecoveryKey !== undefined && lost.some((path) => path !== daemonKeyPath);
   if (marker === IMAGE_MARKER && isFatal && isContainerMainProcess(environment)) {
     throw new EtcdOpsError('USAGE', { message, remedy });
   }
@@ -60,6 +60,7 @@ export function refuseEphemeralPaths(
  */
 function isContainerMainProcess(environment: InitContext['environment']): boolean {
   const path = systemPath('/proc/1/cmdline', environment);
+  // `includes('init', 1)` looks for the word `init` among the arguments of process 1, after the program's name.
   return process.pid === 1 || !existsSync(path) || readFileSync(path, 'utf8').split('\0').includes('init', 1);
 }
 

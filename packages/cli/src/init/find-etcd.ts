@@ -59,6 +59,7 @@ export async function findEtcd(context: InitContext, mayOnlyRead = false): Promi
  */
 export function describeDetected({ way, client, container, etcd }: FoundEtcd): LocalizedText | undefined {
   if (client === undefined) return undefined;
+  // The id of a plain process is `/proc/<pid>`, and only the pid is shown.
   const source = `${way} ${container ?? etcd?.service.id.replace(/^\/proc\//, '') ?? ''}`.trim();
   return {
     en: `The address and the TLS files were taken from the etcd that runs on this machine (${source}). To only read the backups here, add --role workstation. To back up another etcd, pass --endpoints.`,
@@ -86,6 +87,7 @@ export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdO
     if (password !== undefined) draft.setSecret('etcdPasswordFile', password);
   }
   const etcdOrError = await orError(() => readEtcd(context));
+  // If etcd requires a login and no user is set yet, ask for one and try again.
   if (!isEtcdOpsError(etcdOrError, 'ETCD_AUTH') || draft.has('etcdUsername')) return etcdOrError;
   draft.setDefault(
     'etcdUsername',
@@ -103,6 +105,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
     { signal },
   );
   const { head, member } = await etcd.chooseForWatch({ signal });
+  // `checkRights` returns the permissions that are missing.
   if ((await etcd.checkRights({ signal })).length > 0) {
     throw new EtcdOpsError('ETCD_AUTH', {
       message: { en: 'This etcd user does not have permission to take backups', zh: 'etcd 不允许该用户进行备份' },
@@ -122,12 +125,13 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
 export async function warnOfV2Keys({ draft, warnings, signal }: InitContext): Promise<void> {
   const { endpoints, tls } = etcdAccess(clusterFromOptions(await draft.options()));
   const answers = await Promise.all(endpoints.map((endpoint) => fetchV2Names(endpoint, tls)));
-  const at = answers.findIndex((names = []) => names.length > 0);
-  if (at < 0) return;
+  const index = answers.findIndex((names = []) => names.length > 0);
+  if (index < 0) return;
   const { etcd, hostname } = await inspectHost(localShell(), { signal });
+  // The warning suggests a command for the data directory. If etcd does not run on this host, it shows a placeholder.
   const oldData =
     etcd?.dataDir !== undefined && sharesAddress([...etcd.listenClientUrls, ...etcd.clientUrls], endpoints)
       ? { host: hostname, dataDir: etcd.dataDir, walDir: etcd.flags.has('wal-dir') ? etcd.walDir : undefined }
-      : { host: endpoints[at]!, dataDir: 'DATA_DIR' };
-  warnings.push(warningTexts(v2Warning(answers[at]!, oldData)));
+      : { host: endpoints[index]!, dataDir: 'DATA_DIR' };
+  warnings.push(warningTexts(v2Warning(answers[index]!, oldData)));
 }

@@ -5,6 +5,7 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { OFFSITE_KEYS } from '../options/offsite-options.ts';
 
+/** The settings that belong to one cluster, and that a new cluster must not inherit. */
 const CLUSTER_SETTINGS = [
   'heartbeatUrlFile',
   'notifyUrlFile',
@@ -25,12 +26,13 @@ export function leaveFormerCluster(
   { given, draft, warnings }: Pick<InitContext, 'given' | 'draft' | 'warnings'>,
   { name, stored }: ChosenCluster,
 ): void {
-  const former = draft.earlier.get('clusterName')?.[0];
-  if (former === undefined || former === name) return;
+  const formerName = draft.earlier.get('clusterName')?.[0];
+  if (formerName === undefined || formerName === name) return;
   const flags: Record<string, unknown> = { ...given };
   const isGiven = (key: string): boolean =>
     // The flags for encryption keys are not copied into the draft, because `createKeys` reads them directly.
     (CLUSTER_SETTINGS.includes(key) || key === 'identityCommand') &&
+    // A file setting such as `notifyUrlFile` also counts as given if its inline form, `notifyUrl`, is given.
     (flags[key] ?? flags[key.replace(/File$/, '')]) !== undefined;
   const dropped = [...CLUSTER_SETTINGS, ...(stored === undefined ? ENCRYPTION_SETTINGS : [])].filter(
     (key) => draft.values.has(key) && !isGiven(key),
@@ -38,15 +40,15 @@ export function leaveFormerCluster(
   for (const key of dropped) draft.values.delete(key);
   if (dropped.length > 0) {
     warnings.push({
-      en: `The cluster ${name} does not inherit these settings of ${former}: ${dropped.map(flagName).join(', ')}.`,
-      zh: `${name} 不会继承 ${former} 的这些设置：${dropped.map(flagName).join('、')}。`,
+      en: `The cluster ${name} does not inherit these settings of ${formerName}: ${dropped.map(flagName).join(', ')}.`,
+      zh: `${name} 不会继承 ${formerName} 的这些设置：${dropped.map(flagName).join('、')}。`,
     });
   }
   const keyFile = draft.secretPath('identityFile');
   if (stored !== undefined || !existsSync(keyFile)) return;
   // `init` shares the whole key file with the other hosts of the new cluster. The previous cluster's keys must not be shared with them, so
   // those keys are moved to a separate file.
-  const formerKeyFile = `${keyFile}-of-${encodeClusterName(former)}`;
+  const formerKeyFile = `${keyFile}-of-${encodeClusterName(formerName)}`;
   draft.secrets.set(
     formerKeyFile,
     [formerKeyFile, keyFile]
@@ -56,7 +58,7 @@ export function leaveFormerCluster(
   );
   draft.hasNewKeyFile = true;
   warnings.push({
-    en: `The private key of ${former} stays in ${formerKeyFile}. Delete that file if this host must not read the backups of ${former}.`,
-    zh: `${former} 的私钥保留在 ${formerKeyFile}。若本机不应读取那些备份，请删除该文件。`,
+    en: `The private key of ${formerName} stays in ${formerKeyFile}. Delete that file if this host must not read the backups of ${formerName}.`,
+    zh: `${formerName} 的私钥保留在 ${formerKeyFile}。若本机不应读取那些备份，请删除该文件。`,
   });
 }

@@ -46,11 +46,12 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
       location === undefined ? NO_OFFSITE : isFolder ? resolve(location.bucket) : given.offsiteBucket,
     );
     // The previous store's address and credentials do not apply to a store of a different provider.
-    const [earlier] = draft.earlier.get('offsiteBucket') ?? [];
-    if (earlier !== undefined && offsiteLocation(earlier)?.provider !== location?.provider) {
+    const [earlierBucket] = draft.earlier.get('offsiteBucket') ?? [];
+    if (earlierBucket !== undefined && offsiteLocation(earlierBucket)?.provider !== location?.provider) {
       for (const key of OFFSITE_KEYS) if (given[key] === undefined && key !== 'offsiteKeep') draft.values.delete(key);
     }
   }
+  // Split `name:password`. The password then goes into a file, like the other secrets.
   const [, user, inlinePassword] = /^([^:]*):(.*)$/s.exec(given.etcdUsername ?? '') ?? [];
   if (user !== undefined) draft.set('etcdUsername', user);
   const secrets = [
@@ -58,8 +59,9 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     ['notifyUrl', given.notifyUrl],
     ['heartbeatUrl', given.heartbeatUrl],
   ] as const;
-  for (const [key, ofFlag] of secrets) {
-    const secret = ofFlag ?? (given[`${key}File`] === undefined ? draft.get(key) : undefined);
+  for (const [key, fromFlag] of secrets) {
+    // A secret that is written inline in the existing file is moved too, unless the user gives a file for it.
+    const secret = fromFlag ?? (given[`${key}File`] === undefined ? draft.get(key) : undefined);
     draft.values.delete(key);
     if (secret !== undefined) draft.setSecret(`${key}File`, secret);
   }

@@ -17,13 +17,13 @@ const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, 
 /** Converts a cluster's recorded spec into as few settings as possible, so that a new host gets the same retention and schedules. */
 export function inheritedSettings(recorded: ClusterSpec): SettingTexts {
   const wanted = settingsOf(recorded);
-  // The preset `recommended` is used only if the recorded spec has a point-in-time window. The preset sets such a window, and no flag can
-  // unset it.
+  // The preset `recommended` sets a point-in-time window that no flag can unset, so it is used only if the recorded spec has one.
   const settings: SettingTexts = new Map([['preset', [wanted.has('pointInTimeWindow') ? 'recommended' : 'none']]]);
   // Some defaults depend on other settings, so each setting is compared with its default after the preceding settings are applied.
   for (const [key, texts] of wanted) {
-    const present = settingsOf(clusterFromOptions(parseSettings(settings)));
-    if (key === 'timezone' || !isDeepStrictEqual(present.get(key), texts)) settings.set(key, texts);
+    const currentSettings = settingsOf(clusterFromOptions(parseSettings(settings)));
+    // The time zone is always saved, because its default differs from host to host.
+    if (key === 'timezone' || !isDeepStrictEqual(currentSettings.get(key), texts)) settings.set(key, texts);
   }
   return settings;
 }
@@ -41,12 +41,14 @@ function settingsOf(spec: ClusterSpec): SettingTexts {
   };
   const texts = Object.entries(all).map(([key, value]) => {
     const { field, off } = SHARED_FLAGS[key]!;
+    // `off` is the special value that turns a setting off, and is not a duration.
     const isDuration = field?.endsWith('Ms') === true && typeof value === 'number' && value !== off?.value;
     return [key, isDuration ? [durationText(value)] : [value ?? []].flat().map(String)] as const;
   });
   return new Map(texts.filter(([, values]) => values.length > 0));
 }
 
+/** Formats a duration in the largest unit that divides it exactly, such as `90m`. */
 export function durationText(ms: number): string {
   const [unit, size] = UNITS.find(([, length]) => ms % length === 0)!;
   return `${ms / size}${unit}`;

@@ -21,10 +21,7 @@ const UNIT_NAMES = /^etcd-ops-(?:snapshot|.*files)\.(?:service|timer)$/;
 const HEADING =
   '# `etcd-ops init --install-service` wrote this file, and replaces it. Make changes with `systemctl edit`.\n';
 const USER = 'etcd-ops';
-/**
- * The service's user does not exist yet during planning. File access is tested as `nobody`, which has the permissions that the service's
- * user will have.
- */
+/** The service's user does not exist yet during planning, so file access is tested as `nobody`, which has the same permissions. */
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
 /**
@@ -37,6 +34,7 @@ export async function planService(
   installed: PackagedService | undefined,
 ): Promise<PackagedService | undefined> {
   const unit = join(UNIT_FOLDER, UNIT);
+  // Only a unit that `init` has written itself is replaced.
   const reinstalls = given.installService && existsSync(unit) && readFileSync(unit, 'utf8').startsWith(HEADING);
   if (installed !== undefined && !reinstalls) return installed;
   const sourceOrReason = findUnits(draft.path);
@@ -57,6 +55,7 @@ export async function planService(
     en: `Install the systemd units of etcd-ops, and create the system user ${USER}?`,
     zh: `是否安装 etcd-ops 的 systemd 单元及其用户 ${USER}？`,
   };
+  // The installation is offered only at the first setup of a host, which has no `standby` in its earlier file.
   const isOffered = given.startService && !given.plan && !draft.earlier.has('standby');
   if (!given.installService && !(isOffered && (await ask.yesOrNo(question, true)) === true)) return undefined;
   return { ...NOBODY, variables: {}, settings: new Map(), ...installed, unitSource: sourceOrReason };
@@ -80,6 +79,7 @@ function findUnits(config: string): string | LocalizedText {
     };
   }
   const options = { ...NOBODY, cwd: '/', env: { PATH: [...SEARCH_PATH, '/bin'].join(':') } };
+  // Both Node and the launcher must be outside the directories that systemd hides from the service, and must run as its user.
   const unrunnable = [process.execPath, launcher!].find(
     (program) => HIDDEN.test(realpathSync(program)) || spawnSync(program, ['--version'], options).status !== 0,
   );

@@ -31,8 +31,10 @@ export async function updateKeyFile(
   const keyLines = added.flatMap((key) => key?.keyFileText().split('\n') ?? []).filter(Boolean);
   if (keyLines.length === 0 && !files.includes(path)) return;
   const existingLines = existsSync(path) && !draft.hasNewKeyFile ? decodeLines(readFileSync(path)).split('\n') : [];
+  // The comment that lists the confirmed recipients is dropped here, and written anew below.
   const lines = [...existingLines, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
   const ownIdentities = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });
+  // An endorsement is a MAC with which a recovery key vouches for a daemon key. Only a confirmed key that is not in the file may endorse.
   const endorser = recoveryKey?.only(confirmed.filter((one) => !ownIdentities.recipients.includes(one)));
   const comments = [
     ...(secrets?.isAuthentic === true ? findEndorsements(secrets.fields['identity']!) : []),

@@ -12,15 +12,16 @@ export function warnOfMissingCredentials(
   const spec = stored?.spec;
   if (etcd !== undefined || spec === undefined) return;
   const needsCertificates = (spec.tls?.caFile ?? spec.tls?.certFile) !== undefined;
+  // The certificates may come from the settings, from etcdctl's variables, or from the daemon's recorded paths if they exist here.
   const hasCertificates =
     draft.has(spec.tls?.certFile === undefined ? 'cacert' : 'cert') ||
     environment['ETCDCTL_CACERT'] !== undefined ||
     withoutMissingFiles(spec).tls !== undefined;
   const hasPassword = draft.has('etcdUsername') || environment['ETCDCTL_USER'] !== undefined;
   const lacksPassword = (spec.auth ?? spec.maintenanceAuth) !== undefined && !hasPassword;
-  const what = needsCertificates && !hasCertificates ? 'certificates' : lacksPassword ? 'password' : undefined;
-  if (what === undefined) return;
-  const { message, remedy } = failureTexts(missingCredentials(what));
+  const missingKind = needsCertificates && !hasCertificates ? 'certificates' : lacksPassword ? 'password' : undefined;
+  if (missingKind === undefined) return;
+  const { message, remedy } = failureTexts(missingCredentials(missingKind));
   warnings.push({
     en: `${message.en}, which a command such as \`undelete\` needs. ${remedy.en}`,
     zh: `${message.zh}，而 \`undelete\` 等命令需要它。${remedy.zh}`,

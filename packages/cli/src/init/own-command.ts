@@ -22,7 +22,6 @@ export class CommandFailure extends Error {
 /**
  * Runs an etcd-ops command, such as `list`, in a child process to test the configuration file that `init` wrote. The child gets the
  * environment of the daemon, and runs as the user of the systemd service if there is one. So what succeeds here works for the daemon, too.
- * @throws CommandFailure.
  */
 export async function runOwnCommand(words: readonly string[], plan: InitPlan, context: InitContext): Promise<void> {
   const [{ draft, service }, { environment, signal }] = [plan, context];
@@ -47,15 +46,16 @@ export async function runOwnCommand(words: readonly string[], plan: InitPlan, co
  * The child may also start before systemd has created the service's cache directory.
  */
 async function environmentAsService(uid: number, shell: InitContext['environment']): Promise<NodeJS.ProcessEnv> {
-  const { XDG_CACHE_HOME: _, NODE_COMPILE_CACHE: __, ...ofUnit } = readUnitEnvironment();
-  const ofLauncher = Object.entries(shell).filter(
+  const { XDG_CACHE_HOME: _, NODE_COMPILE_CACHE: __, ...unitVariables } = readUnitEnvironment();
+  const launcherVariables = Object.entries(shell).filter(
     ([name, value = '']) => LAUNCHER_VARIABLES.test(name) || (name === 'TMPDIR' && isOpenTo(uid, value)),
   );
-  const language = ofLauncher.filter(([name]) => name.startsWith('L'));
+  // The unit's variables override the shell's, except for the language (LANG, LANGUAGE and LC_*).
+  const language = launcherVariables.filter(([name]) => name.startsWith('L'));
   return {
-    ...Object.fromEntries(ofLauncher),
+    ...Object.fromEntries(launcherVariables),
     ETCD_OPS_NATS_SERVER: await findNatsServer(shell).catch(() => undefined),
-    ...ofUnit,
+    ...unitVariables,
     ...Object.fromEntries(language),
   };
 }

@@ -42,12 +42,14 @@ export function findPackagedService(): PackagedService | undefined {
   const [uid, gid] = ['-u', '-g'].map((flag) => Number(runProgram('id', flag, user))) as [number, number];
   const variables = readVariables(VARIABLES_FILE);
   const settings: SettingTexts = new Map();
-  const oldBucket = join(SERVICE_FOLDERS.state, 'backups');
-  if (variables['ETCD_OPS_BUCKET'] === undefined && existsSync(oldBucket)) settings.set('bucket', [oldBucket]);
+  const defaultBucket = join(SERVICE_FOLDERS.state, 'backups');
+  // Without ETCD_OPS_BUCKET in snapshot.env, the unit's default directory is the store, if it exists.
+  if (variables['ETCD_OPS_BUCKET'] === undefined && existsSync(defaultBucket)) settings.set('bucket', [defaultBucket]);
   for (const named of flagsOf(DAEMON_COMMAND).filter(({ key }) => key !== 'config')) {
     const text = variablesOf(named)
       .map((name) => variables[name])
       .find(Boolean);
+    // A relative path is resolved against the service's working directory. A bucket may be a name or a URL, so it is left as it is.
     const isPath = !/bucket$/i.test(named.key) && named.flag.completes !== undefined;
     if (text !== undefined) settings.set(named.key, [isPath ? resolve(SERVICE_FOLDERS.state, text) : text]);
   }
@@ -60,12 +62,13 @@ export function findPackagedService(): PackagedService | undefined {
 /** Returns the environment variables that systemd gives the service, including drop-ins, with the precedence of systemd.exec(5). */
 export function readUnitEnvironment(): Record<string, string> {
   // Both queries return nothing for a unit that is not installed yet.
-  const ask = (...words: string[]): string => spawnSync('systemctl', words, { encoding: 'utf8' }).stdout ?? '';
-  const show = (name: string): string => ask('show', '--value', '--property', name, UNIT);
+  const systemctl = (...words: string[]): string => spawnSync('systemctl', words, { encoding: 'utf8' }).stdout ?? '';
+  const show = (name: string): string => systemctl('show', '--value', '--property', name, UNIT);
+  // Each line has the form `/etc/etcd-ops/snapshot.env (ignore_errors=yes)`.
   const files = [...show('EnvironmentFiles').matchAll(/^(\/.*) \(ignore_errors=\w+\)$/gm)].map(([, path]) => path!);
   return {
     PATH: [...SEARCH_PATH, '/sbin', '/bin'].join(':'),
-    ...parseAssignments(ask('show-environment')),
+    ...parseAssignments(systemctl('show-environment')),
     HOME: SERVICE_FOLDERS.state,
     ...parseAssignments(show('Environment')),
     ...Object.fromEntries([VARIABLES_FILE, ...files].flatMap((path) => Object.entries(readVariables(path)))),
@@ -85,15 +88,18 @@ export async function configureService(
   const existingText = existsSync(VARIABLES_FILE)
     ? readFileSync(VARIABLES_FILE, 'utf8').replace(configPointer(config), '')
     : '';
+  // Comment out the variables that the configuration file or the new variables replace.
   const commentedOut = existingText.replaceAll(/^[ \t]*(\w+)[ \t]*=/gm, (line, name: string) =>
     settingVariables.has(name) || variables.has(name.toUpperCase()) ? `#${line}` : line,
   );
   const added = [...variables].map(([name, value]) => `${name}=${environmentValue(value)}\n`).join('');
+  // The `replace` adds a final newline if it is missing.
   const text = commentedOut.replace(/(?<=[^\n])$/, '\n') + added + configPointer(config);
   // Only root may read the new file, because a proxy URL can contain a password.
   await writeFileAtomic(VARIABLES_FILE, Buffer.from(text));
   for (const path of [SERVICE_FOLDERS.state, folder, copy].filter((one) => one !== undefined)) {
     await makeDirectories(resolve(path, '..'), 0o755);
+    // `makeDirectories` returns undefined if the directory already exists. An existing directory keeps its owner.
     if ((await makeDirectories(path, 0o700)) !== undefined) chownSync(path, uid, gid);
   }
   if ((folder ?? copy) === undefined) return;
@@ -159,6 +165,6 @@ function readUnitProperty(name: string): string {
 export function runProgram(program: string, ...words: string[]): string {
   const { status, stdout, stderr, error } = spawnSync(program, words, { encoding: 'utf8' });
   if (status === 0) return stdout.trim();
-  const said = `${[program, ...words].join(' ')}: ${error?.message ?? stderr.trim()}`;
-  throw new EtcdOpsError('HOST_FAILED', { message: { en: said, zh: said } });
+  const text = `${[program, ...words].join(' ')}: ${error?.message ?? stderr.trim()}`;
+  throw new EtcdOpsError('HOST_FAILED', { message: { en: text, zh: text } });
 }

@@ -35,7 +35,6 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   hostFiles?: string[];
   /** Whether --rotate-key replaces the encryption keys. */
   isRotation: boolean;
-  /** Whether --notify-url none removes the webhook. */
   removesWebhook?: boolean;
   /** This host has a key, but the key cannot decrypt the newest backup. */
   isLockedOut?: boolean;
@@ -52,7 +51,6 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
 /**
  * Plans `etcd-ops init`: inspects the store and this machine, and asks the user for what is missing. It changes nothing. The settings are
  * collected in `draft`, the future configuration file. `installed` is the systemd service, if this machine has it.
- * @throws UsageError; EtcdOpsError of the store, of etcd and of the keys.
  */
 export async function planInit(context: InitContext, installed: PackagedService | undefined): Promise<InitPlan> {
   const { given, draft, ask } = context;
@@ -65,6 +63,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   await adoptSse(context, reached, chosen.stored?.spec?.store);
   if (chosen.etcd !== undefined) leaveFormerCluster(context, chosen);
   const plan: InitPlan = { ...reached, ...chosen, draft, isRotation: given.rotateKey !== undefined };
+  // Choose the keys: rotate them, create them for a new cluster, or obtain those of an existing one.
   let secrets: HostSecrets | undefined;
   if (plan.isRotation) await rotateKeys(context, reached.store, chosen);
   else if (chosen.stored === undefined) plan.recoveryKey = await createKeys(context, chosen.name);
@@ -112,6 +111,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   chooseRegionVariables(context, [plan.storeSpec, plan.offsite?.store]);
   const environment = plannedEnvironment(context);
   locateIdentityCommand(context, packaged === undefined ? context.environment['PATH'] : environment['PATH']);
+  // The rest of the plan concerns the systemd service.
   if (packaged === undefined) {
     warnOfUnsavedVariables(context);
     return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };

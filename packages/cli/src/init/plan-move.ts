@@ -23,22 +23,25 @@ export async function planMove(
   { name, stored }: ChosenCluster,
   hasService: boolean,
 ): Promise<boolean> {
+  // Only a host that was set up before can move. `init` writes the setting `standby` on every host.
   if (!draft.earlier.has('standby') || !draft.earlier.has('bucket')) return false;
   const former = parseSettings(new Map([...draft.earlier].filter(([key]) => LOCATION_KEYS.includes(key))));
-  const [from, to] = [bucketUrl(former), bucketUrl(await draft.options())];
+  const [oldLocation, newLocation] = [bucketUrl(former), bucketUrl(await draft.options())];
+  // A bucket with the same URL is still another store if it is on another server and has no backups of this cluster.
   const isOtherServer = stored === undefined && draft.earlier.get('storeEndpoint')?.[0] !== draft.get('storeEndpoint');
-  if (former.clusterName !== name || (from === to && !isOtherServer)) return false;
+  if (former.clusterName !== name || (oldLocation === newLocation && !isOtherServer)) return false;
 
   const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
   // Keep using the old state directory, although the default path of the state directory depends on the bucket. While the new bucket is
   // empty, only the state directory records which timeline the daemon is writing.
   if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);
-  const running = given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);
-  if (running !== undefined) {
+  const runningDaemon =
+    given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);
+  if (runningDaemon !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `A daemon (process ${running.daemonPid}) still backs up to ${from}`,
-        zh: `守护进程（进程 ${running.daemonPid}）仍在向 ${from} 备份`,
+        en: `A daemon (process ${runningDaemon.daemonPid}) still backs up to ${oldLocation}`,
+        zh: `守护进程（进程 ${runningDaemon.daemonPid}）仍在向 ${oldLocation} 备份`,
       },
       remedy: {
         en: 'Nothing was changed. Stop the daemon, run this command again with --overwrite, and then start the daemon.',
@@ -46,10 +49,18 @@ export async function planMove(
       },
     });
   }
-  const copy = shellLine(['etcd-ops', 'copy', '--bucket', from, '--to-bucket', to, ...reachingFlags(draft)]);
+  const copy = shellLine([
+    'etcd-ops',
+    'copy',
+    '--bucket',
+    oldLocation,
+    '--to-bucket',
+    newLocation,
+    ...reachingFlags(draft),
+  ]);
   warnings.push({
-    en: `The earlier backups stay in ${from}. After this setup, copy them to ${to} with \`${copy}\``,
-    zh: `较早的备份仍在 ${from} 中。设置完成后，请复制 ${to} 缺少的部分：\`${copy}\``,
+    en: `The earlier backups stay in ${oldLocation}. After this setup, copy them to ${newLocation} with \`${copy}\``,
+    zh: `较早的备份仍在 ${oldLocation} 中。设置完成后，请复制 ${newLocation} 缺少的部分：\`${copy}\``,
   });
   return true;
 }
@@ -60,9 +71,13 @@ export async function planMove(
  */
 function reachingFlags(draft: SettingsDraft): string[] {
   const { values, path } = draft;
-  const ofSource = flagsOf(keepFormerCredentials(draft), CONNECTION_KEY);
-  if (String(ofSource) === String(flagsOf(values, CONNECTION_KEY))) return ['--config', path];
-  return [...flagsOf(values, /^(?:clusterName|identityFile)$/), ...ofSource, ...flagsOf(values, CONNECTION_KEY, 'to-')];
+  const sourceFlags = toFlags(keepFormerCredentials(draft), CONNECTION_KEY);
+  if (String(sourceFlags) === String(toFlags(values, CONNECTION_KEY))) return ['--config', path];
+  return [
+    ...toFlags(values, /^(?:clusterName|identityFile)$/),
+    ...sourceFlags,
+    ...toFlags(values, CONNECTION_KEY, 'to-'),
+  ];
 }
 
 /** Returns the settings of the old store. If this run overwrites its credentials file, the old credentials are saved in a separate file. */
@@ -74,7 +89,8 @@ function keepFormerCredentials({ earlier, secrets }: SettingsDraft): SettingText
   return new Map([...earlier, ['storeCredentialsFile', [`${path}.former`]]]);
 }
 
-function flagsOf(settings: SettingTexts, keys: RegExp, prefix = ''): string[] {
+/** Formats the settings whose keys match `keys` as flags, such as `--to-store-endpoint=URL`. */
+function toFlags(settings: SettingTexts, keys: RegExp, prefix = ''): string[] {
   return [...settings].flatMap(([key, texts]) =>
     keys.test(key) ? texts.map((text) => `--${prefix}${flagName(key)}=${text}`) : [],
   );

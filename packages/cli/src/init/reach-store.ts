@@ -40,7 +40,6 @@ const STORES = { store: { en: 'the store', zh: '存储' }, offsite: { en: 'the o
 /**
  * Connects to the backup store for `init`, and lists its clusters. The endpoint and credentials come from this shell's environment
  * variables or from prompts. They are saved in the draft of the configuration file, because the daemon will not have those variables.
- * @throws EtcdOpsError USAGE, or an error of the store.
  */
 export async function reachStore(context: InitContext): Promise<ReachedStore> {
   const { draft, ask } = context;
@@ -58,9 +57,9 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
   }
 
   const fromShell = await readStoreEnvironment(provider, context.environment, storeProfile);
-  const hasFiles = draft.has('storeCredentialsDir', 'storeCredentialsFile');
-  if (!hasFiles && (await mayAddCredentials(context, fromShell))) keepCredentials(context, fromShell);
-  if (provider === 'S3' && hasFiles) {
+  const hasCredentialFiles = draft.has('storeCredentialsDir', 'storeCredentialsFile');
+  if (!hasCredentialFiles && (await mayAddCredentials(context, fromShell))) keepCredentials(context, fromShell);
+  if (provider === 'S3' && hasCredentialFiles) {
     await keepSelectedProfile(context);
   }
   draft.setDefault('storeAccount', fromShell.account);
@@ -69,11 +68,13 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
     draft.setDefault('storeEndpoint', fromShell.endpoint);
     draft.setDefault('storeRegion', fromShell.region);
   }
+  // On a machine that is already set up, the shell's credentials may replace the saved ones.
   if (draft.earlier.has('bucket') && !draft.credentialSources.has('store')) {
     await renewCredentials(context, 'store', await readStoreEnvironment(provider, context.environment));
   }
   // A file of credentials may contain the endpoint or the region.
-  if (!hasFiles && fromShell.path === undefined) await askForServer(context, provider, 'store');
+  if (!hasCredentialFiles && fromShell.path === undefined) await askForServer(context, provider, 'store');
+  // Prompt for keys only during the first setup, and only if no credentials were found.
   if (
     !draft.has('storeCredentialsDir', 'storeCredentialsFile', 'storeProfile') &&
     !fromShell.isTemporary &&
@@ -93,11 +94,13 @@ function explainRefusal(
   { draft, environment }: InitContext,
 ): EtcdOpsError {
   // Credentials that are not saved yet were read from a temporary file, so the message names their original source instead.
-  const scratch = draft.secrets.has(draft.secretPath('storeCredentialsFile')) ? facts['credentialsFrom'] : undefined;
+  const temporaryPath = draft.secrets.has(draft.secretPath('storeCredentialsFile'))
+    ? facts['credentialsFrom']
+    : undefined;
   const source = draft.credentialSources.get('store') ?? 'stdin';
   return EtcdOpsError.relayed(code, {
-    message: scratch === undefined ? message : message.replace(String(scratch), source),
-    facts: scratch === undefined ? facts : { ...facts, credentialsFrom: source },
+    message: temporaryPath === undefined ? message : message.replace(String(temporaryPath), source),
+    facts: temporaryPath === undefined ? facts : { ...facts, credentialsFrom: source },
     ...(environment['SUDO_USER'] === undefined ? { remedy, cause } : { remedy: SUDO_REMEDY }),
   });
 }
@@ -116,6 +119,7 @@ export async function adoptSse({ draft }: InitContext, reached: ReachedStore, re
   reached.store = await openGivenStore(reached.storeSpec);
 }
 
+/** Saves the shell's credentials in the draft, or else its profile. Temporary credentials are not saved. */
 function keepCredentials({ draft, warnings }: InitContext, fromShell: StoreEnvironment): void {
   if (fromShell.path === undefined && fromShell.isTemporary) {
     warnings.push({
@@ -149,23 +153,25 @@ export async function askForServer(
     en: `What is ${STORES[of].en}'s region, or the address of your own server (https://host:port)?`,
     zh: `${STORES[of].zh}所在的区域，或自建服务器的地址（https://主机:端口）是什么？`,
   });
+  // An answer with a dot or a colon is an address. Any other answer is a region.
   draft.setDefault(/[.:]/.test(answer ?? '') ? `${of}Endpoint` : `${of}Region`, answer);
 }
 
+/** Prompts for credentials. `names` are the names of the key id and its secret. Without them, a service account's file is asked for. */
 export async function askForKeys(
   { draft, ask }: InitContext,
   names: readonly [string, string] | undefined,
   of: keyof typeof STORES,
 ): Promise<void> {
-  const [first = 'serviceaccount.json', second] = names ?? [];
+  const [idName = 'serviceaccount.json', secretName] = names ?? [];
   const id = await ask.text({
-    en: `What is ${STORES[of].en}'s ${first}? Leave it empty if this machine uses a cloud IAM role.`,
-    zh: `${STORES[of].zh}的 ${first} 是什么？若本机已有云上的角色，请留空。`,
+    en: `What is ${STORES[of].en}'s ${idName}? Leave it empty if this machine uses a cloud IAM role.`,
+    zh: `${STORES[of].zh}的 ${idName} 是什么？若本机已有云上的角色，请留空。`,
   });
   if (id === undefined) return;
-  if (second === undefined) return draft.set(`${of}CredentialsFile`, resolve(id));
-  const secret = await ask.secret({ en: `What is the matching ${second}?`, zh: `对应的 ${second} 是什么？` });
-  draft.setSecret(`${of}CredentialsFile`, JSON.stringify({ [first]: id, [second]: secret }));
+  if (secretName === undefined) return draft.set(`${of}CredentialsFile`, resolve(id));
+  const secret = await ask.secret({ en: `What is the matching ${secretName}?`, zh: `对应的 ${secretName} 是什么？` });
+  draft.setSecret(`${of}CredentialsFile`, JSON.stringify({ [idName]: id, [secretName]: secret }));
 }
 
 function refuseServerFlags({ draft, given }: InitContext): void {
@@ -183,12 +189,11 @@ async function listClusters({ draft }: InitContext): Promise<ReachedStore> {
   const spec = storeSpec(await draft.options());
   const store = await openGivenStore(spec);
   const folders = await readStoredSpecs(store);
-  const own = folders.find(({ cluster }) => cluster === draft.get('clusterName'));
-  if (own?.denial !== undefined) {
-    throw own.denial;
+  const namedFolder = folders.find(({ cluster }) => cluster === draft.get('clusterName'));
+  if (namedFolder?.denial !== undefined) {
+    throw namedFolder.denial;
   }
-  // Skip the folders to which access is denied. In a shared bucket, a daemon's IAM policy allows access only to the directory of its own
-  // cluster.
+  // Skip the folders to which access is denied. In a shared bucket, a daemon's IAM policy covers only its own cluster's directory.
   const clusters = folders.filter(({ denial }) => denial === undefined);
   const isUnknown = clusters.length === 0 && !draft.has('clusterName');
   return { store, storeSpec: spec, clusters, denial: isUnknown ? folders[0]?.denial : undefined };

@@ -21,6 +21,7 @@ export async function recordDisks(
   memberNames: readonly string[],
   service: Account | undefined,
 ): Promise<LocalizedText[]> {
+  // Without its final slash, the root is empty on a real host.
   const keyFile = await findEncryptionConfig({ root: hostPath('/').slice(0, -1) }).catch(() => undefined);
   const record: DiskRecord = {
     members: await findLocalMembers(memberNames),
@@ -33,22 +34,22 @@ export async function recordDisks(
   if (service === undefined) return [];
   const mounts = readMounts();
   const folders = record.members?.flatMap(({ dataDir, walDir }) => [dataDir, walDir]) ?? [];
-  return [...new Set(folders.flatMap((folder) => mountAt(folder, mounts) ?? []))]
-    .filter(({ device }) => !mounts.some((one) => one.device === device && mayReach(one.point, service)))
-    .map(({ point }) => ({
-      en: `The service cannot measure the free space on etcd's disk at ${point}, because it has no permission to enter a parent directory. If etcd's database is on that disk, scheduled defragmentation skips this member. ${HOW_TO_MEASURE.en}`,
-      zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录。若数据库位于该磁盘，定时碎片整理会跳过该成员。${HOW_TO_MEASURE.zh}`,
-    }));
+  return (
+    [...new Set(folders.flatMap((folder) => mountAt(folder, mounts) ?? []))]
+      // A disk can be measured through any of its mount points.
+      .filter(({ device }) => !mounts.some((one) => one.device === device && mayMeasure(one.point, service)))
+      .map(({ point }) => ({
+        en: `The service cannot measure the free space on etcd's disk at ${point}, because it has no permission to enter a parent directory. If etcd's database is on that disk, scheduled defragmentation skips this member. ${HOW_TO_MEASURE.en}`,
+        zh: `服务无法测量 ${point} 处 etcd 的磁盘，因为它无权进入上层目录。若数据库位于该磁盘，定时碎片整理会跳过该成员。${HOW_TO_MEASURE.zh}`,
+      }))
+  );
 }
 
-/**
- * Returns whether a user can measure the free space on a directory's disk. That needs only search permission on each parent directory
- * (statfs(2)).
- */
-function mayReach(path: string, account: Account): boolean {
+/** Returns whether a user can measure the free space on a directory's disk. That needs search permission on each parent (statfs(2)). */
+function mayMeasure(path: string, account: Account): boolean {
   if (path === '/') return true;
   const parent = statSync(dirname(path), { throwIfNoEntry: false });
   if (parent === undefined) return false;
-  const search = parent.uid === account.uid ? 0o100 : parent.gid === account.gid ? 0o010 : 0o001;
-  return (parent.mode & search) !== 0 && mayReach(dirname(path), account);
+  const searchBit = parent.uid === account.uid ? 0o100 : parent.gid === account.gid ? 0o010 : 0o001;
+  return (parent.mode & searchBit) !== 0 && mayMeasure(dirname(path), account);
 }

@@ -40,15 +40,19 @@ export async function refuseRehearsal(
   clock: Clock = systemClock,
 ): Promise<void> {
   const writers = await readWriters(store, name, await listWriters(store, name, { signal }), { signal });
+  // Returns whether a daemon backs up another etcd than this one. A restored copy may have the same cluster id, so two more signs count:
+  // the daemon's etcd is local to another machine, or this etcd's rows differ from the end of the daemon's timeline.
   const hasOtherEtcd = async (record: WriterRecord): Promise<boolean> => {
     const spec = clusterFromOptions({ ...(await draft.options()), clusterName: name });
-    const isElsewhere = isPossibleOriginal(record) && spec.endpoints.every(dialsOwnHost) && !isOnThisMachine(record);
-    if (isElsewhere || record.clusterId !== clusterId.toString(16)) return true;
+    const isLocalToOtherMachine =
+      isPossibleOriginal(record) && spec.endpoints.every(dialsOwnHost) && !isOnThisMachine(record);
+    if (isLocalToOtherMachine || record.clusterId !== clusterId.toString(16)) return true;
     const storedEnd = await compareStoredEnd(store, spec, { signal }).catch(() => undefined);
     return storedEnd?.rows === 'other' && record.timeline === storedEnd.timeline;
   };
   const newestMs = Math.max(...writers.map(({ modifiedAtMs }) => modifiedAtMs));
   const running = writers.filter((one) => one.record.state === 'writes' && isLiveWriter(one, clock.now()));
+  // Wait for each daemon of another etcd, for as long as it could still renew its record. A renewal shows that its cluster is alive.
   for (const entry of writers) {
     const { record } = entry;
     const isRunning = running.includes(entry);
@@ -69,13 +73,14 @@ export async function refuseRehearsal(
           key === entry.key || (modifiedAtMs > newestMs && !running.some((one) => one.key === key)),
       );
       return (await readWriters(store, name, listed, { signal })).find(
+        // `seenAt` is the time of etcd's last response. A renewal counts only if that time is new, and the record is not a mere claim.
         ({ record: { state, seenAt } }) => state !== 'claims' && seenAt !== record.seenAt && Date.parse(seenAt) !== 0,
       );
     };
     const renewed = (await pollUntil(findRenewal, { everyMs: POLL_MS, timeoutMs, clock, signal }))?.record;
     // A daemon that keeps running during a real recovery updates its record in the repository to name the recovered etcd. If the record
     // still names a different etcd, this is a drill.
-    if (renewed?.state === 'writes' && (await hasOtherEtcd(renewed))) throw stillRuns(name, renewed.host);
+    if (renewed?.state === 'writes' && (await hasOtherEtcd(renewed))) throw stillRunsError(name, renewed.host);
   }
 }
 
@@ -104,7 +109,7 @@ function isOnThisMachine({ process }: WriterRecord): boolean {
   return process?.place.split(' ')[0] === pidNamespaceId().split(' ')[0];
 }
 
-function stillRuns(name: string, host: string): EtcdOpsError {
+function stillRunsError(name: string, host: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
       en: `The cluster ${name} still runs and is backed up by ${host}, so this etcd is a copy of that cluster`,

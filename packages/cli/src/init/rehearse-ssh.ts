@@ -40,7 +40,9 @@ export async function rehearseSsh(
   if (!given.plan && (draft.earlier.get('clusterName')?.[0] ?? plan.name) !== plan.name) {
     await saveHosts(draft.path, []);
   }
+  // A plan runs the drill only if hosts are given and there are backups to recover.
   if (given.plan && (given.ssh === undefined || plan.stored === undefined)) return undefined;
+  // Without --ssh, the drill is offered only on a workstation that has no saved hosts.
   if (given.ssh === undefined && (plan.etcd !== undefined || (await hasSavedHosts(draft.path)))) return undefined;
 
   const { sudoPasswordFile } = given;
@@ -77,6 +79,7 @@ async function askAndRehearse(
   for (;;) {
     const answer = await ask.text(QUESTION);
     if (answer === undefined) return undefined;
+    // Accept a pasted `ssh user@host` or `--ssh user@host`, and several hosts.
     const ssh = answer
       .replace(/^(?:--)?ssh\s+/, '')
       .split(/[\s,，]+/)
@@ -100,6 +103,7 @@ async function hasSavedHosts(path: string): Promise<boolean> {
   return document.has('ssh') || document.hasIn(['recover', 'ssh']);
 }
 
+/** Replaces the SSH hosts in the configuration file, and keeps the file's comments, owner and mode. An empty list removes them. */
 async function saveHosts(path: string, hosts: readonly string[]): Promise<void> {
   const document = await readDocument(path);
   document.delete('ssh');

@@ -145,12 +145,14 @@ const LOCATION_SETTINGS = [
   'clusterName',
 ] as const;
 
+/** Renders the table that shows what `init` is going to set up. */
 export function renderPlan(
   { name, draft, etcd, container, service, earlierStateDir, storeSpec }: InitPlan,
   result: InitResult,
   language: Language,
 ): string {
   const { labels, ...texts } = TEXTS[language];
+  // Returns one row per defined value, with the label only in the first. Without values, there is no row, or one with `otherwise`.
   const rows = (label: string, values: readonly (string | undefined)[], otherwise?: string): string[][] => {
     const known = values.filter((value) => value !== undefined);
     return (known.length === 0 && otherwise !== undefined ? [otherwise] : known).map((value, index) => [
@@ -220,7 +222,7 @@ export function renderOutcome(
 ): string {
   const texts = TEXTS[language];
   const { name, draft, service } = plan;
-  const line = (...words: string[]): string => shellLine([...(service === undefined ? [] : ['sudo']), ...words]);
+  const asAdmin = (...words: string[]): string => shellLine([...(service === undefined ? [] : ['sudo']), ...words]);
   // Without a key, other hosts cannot authenticate the off-site settings in the bucket, so the printed command includes them.
   const offsiteKeys = plan.offsite === undefined || hasSharedKey(draft) ? [] : OFFSITE_SETTINGS;
   const locationFlags = [...LOCATION_SETTINGS, ...offsiteKeys].flatMap((key) =>
@@ -228,15 +230,16 @@ export function renderOutcome(
   );
   const fingerprint =
     result.recipients.length === 0 ? [] : ['--fingerprint', recipientsFingerprint(name, result.recipients)];
-  const key = result.recoveryKeyFile === undefined ? texts.ownKey : texts.moveKey(result.recoveryKeyFile);
-  const safe = [
-    result.recipients.length > 0 && key,
+  const keyItem = result.recoveryKeyFile === undefined ? texts.ownKey : texts.moveKey(result.recoveryKeyFile);
+  const itemsToKeep = [
+    result.recipients.length > 0 && keyItem,
     plan.storeSpec.provider !== 'Local' && texts.credentials,
     texts.command,
   ].filter((item) => item !== false);
   const lacksFiles = plan.isKubernetes === true && result.controlPlaneFiles.length === 0;
-  const start =
-    service === undefined ? line('etcd-ops', 'snapshot', ...config) : line('systemctl', 'enable', '--now', UNIT);
+  const startCommand =
+    service === undefined ? asAdmin('etcd-ops', 'snapshot', ...config) : asAdmin('systemctl', 'enable', '--now', UNIT);
+  // Each entry is a paragraph, or false if it does not apply.
   return [
     result.steps.includes('proof')
       ? [texts.proven(name), ...(plan.offsite === undefined ? [] : [texts.offsiteProven])].join('\n')
@@ -244,7 +247,7 @@ export function renderOutcome(
     result.role === 'host' &&
       [
         lacksFiles ? texts.safeForEtcd : texts.safe,
-        ...safe.map((item) => `  - ${item}`),
+        ...itemsToKeep.map((item) => `  - ${item}`),
         `      ${shellLine(['etcd-ops', 'init', ...locationFlags, ...fingerprint])}`,
         ...(plan.offsite === undefined
           ? []
@@ -253,8 +256,8 @@ export function renderOutcome(
     lacksFiles && texts.kubernetes,
     plan.isRotation && texts.rotated,
     result.steps.includes('backup')
-      ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${start}`
-      : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
+      ? `${draft.earlier.has('standby') ? texts.restart : texts.noDaemon}\n    ${startCommand}`
+      : `${texts.next} ${asAdmin('etcd-ops', 'status', ...config)}`,
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
     result.role === 'host' &&
       !draft.has('heartbeatUrlFile') &&

@@ -25,16 +25,17 @@ export async function renewCredentials(
 ): Promise<void> {
   const { draft, given } = context;
   const isOtherServer = noteOtherSettings(context, of, fromShell);
-  const named =
+  const givenCredentials =
     given[`${of}CredentialsFile`] ?? (of === 'store' ? (given.storeCredentialsDir ?? given.storeProfile) : undefined);
   const profile = of === 'store' ? draft.get('storeProfile') : undefined;
   const saved = credentialsPath(draft, of) ?? (profile && `profile ${profile}`);
-  if (named !== undefined || saved === undefined || !hasOtherCredentials(draft, of, fromShell)) return;
+  // There is nothing to renew if a flag gives credentials, if none are saved, or if the shell has the saved ones.
+  if (givenCredentials !== undefined || saved === undefined || !hasOtherCredentials(draft, of, fromShell)) return;
   // The user did not choose the default AWS profile explicitly, so it is considered only if the saved credentials may have come from it.
   if (fromShell.variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
   const reason = isOtherServer
     ? { en: 'they are meant for another server', zh: '它们属于另一台服务器' }
-    : (whyUnfit(context, of, fromShell) ?? (await tryCredentials(context, of, fromShell)));
+    : (findObjection(context, of, fromShell) ?? (await tryCredentials(context, of, fromShell)));
   if (reason === undefined) return takeCredentials(draft, of, fromShell);
   draft.notTaken.push({
     en: `The credentials in ${saved} stay in use. The credentials from ${sourceOf(fromShell)} differ, and are NOT saved: ${reason.en}.`,
@@ -49,18 +50,19 @@ export async function renewCredentials(
 export async function mayAddCredentials(context: InitContext, fromShell: StoreEnvironment): Promise<boolean> {
   const { draft, environment, serviceVariables = {} } = context;
   const { variable, path, keys, profile, isTemporary } = fromShell;
-  const isOfService = variable !== undefined && serviceVariables[variable] === environment[variable];
+  const isFromServiceFile = variable !== undefined && serviceVariables[variable] === environment[variable];
   const hasPermanentCredentials = path !== undefined || (!isTemporary && (keys ?? profile) !== undefined);
   const isHost = draft.earlier.has('standby');
   const isSetUp = isHost || draft.earlier.has('bucket');
-  if (!isSetUp || draft.has('storeProfile') || isOfService || !hasPermanentCredentials) return true;
-  const unrelated = isHost ? findOtherSettings(context, 'store') : findSettingsWithoutStore('store');
+  // There is no role to protect on a new machine or with a saved profile, and nothing to ask about if the shell has nothing to save.
+  if (!isSetUp || draft.has('storeProfile') || isFromServiceFile || !hasPermanentCredentials) return true;
+  const otherSettings = isHost ? findOtherSettings(context, 'store') : findSettingsWithoutStore('store');
   const question = {
     en: `This host has no saved credentials. Use the credentials from ${sourceOf(fromShell)} from now on?`,
     zh: `本机没有已保存的凭证。是否从现在起使用 ${sourceOf(fromShell)} 的凭证？`,
   };
-  if (unrelated.length === 0 || (await isConfirmed(context, question))) return true;
-  const reason = needsOwnCall(unrelated);
+  if (otherSettings.length === 0 || (await isConfirmed(context, question))) return true;
+  const reason = needsOwnCall(otherSettings);
   draft.notTaken.push({
     en: `The credentials from ${sourceOf(fromShell)} are NOT saved: ${reason.en}.`,
     zh: `${sourceOf(fromShell)} 的凭证未被保存：${reason.zh}。`,
@@ -73,6 +75,7 @@ export async function mayAddCredentials(context: InitContext, fromShell: StoreEn
  * because environment variables never replace saved values. Returns whether the shell specifies a different server.
  */
 function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, fromShell: StoreEnvironment): boolean {
+  // The path of a CA file that `init` has copied always differs from the shell's, so it is not compared.
   const isCaCopied = draft.get('storeCacert') === draft.secretPath('storeCacert');
   const offered = [
     [`${of}Endpoint`, fromShell.endpoint],
@@ -97,7 +100,7 @@ function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, fromS
 }
 
 /** Returns a reason not to use the shell's credentials, if one can be found without contacting the store. */
-function whyUnfit(
+function findObjection(
   { draft, environment, serviceVariables = {} }: InitContext,
   of: StorePrefix,
   { variable, path, keys, profile = 'default', isTemporary }: StoreEnvironment,
@@ -111,11 +114,14 @@ function whyUnfit(
       zh: `请把它们从 snapshot.env 中删除，或用 ${fileFlag} --overwrite 给出`,
     };
   }
+  // A credentials file can be used as it is.
   if (path !== undefined) return undefined;
   if (isTemporary) return { en: 'they are temporary', zh: '它们会过期' };
+  // Credentials from a profile are saved only through an explicit flag.
   if (variable === undefined || keys === undefined) {
     return rerunWith(`${of === 'store' ? shellLine(['--store-profile', profile]) : fileFlag} --overwrite`);
   }
+  // `ownFileOf` returns the saved file if `init` must not overwrite it.
   const protectedFile = ownFileOf(draft, of, keys);
   if (protectedFile === undefined) return undefined;
   return {
@@ -132,23 +138,22 @@ async function tryCredentials(
 ): Promise<LocalizedText | undefined> {
   const { draft, given, signal } = context;
   const { clusterName: cluster } = await draft.options();
-  const saved = await storesOf(draft, of);
+  const savedStores = await storesUsing(draft, of);
   const question = {
     en: `The credentials from ${sourceOf(fromShell)} differ from the saved ones. Replace the saved credentials?`,
     zh: `${sourceOf(fromShell)} 的凭证与已保存的不同。是否从现在起改用它们？`,
   };
-  const unrelated = findOtherSettings(context, of);
-  const isWanted = (given.overwrite && unrelated.length === 0) || (await isConfirmed(context, question));
-  if (!isWanted && unrelated.length > 0) return needsOwnCall(unrelated);
-  // If the saved credentials no longer work, `init` proposes the new credentials in its plan. The user then confirms them like any other
-  // change.
-  if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return rerunWith('--overwrite');
-  const changed = draft.copy();
-  takeCredentials(changed, of, fromShell);
-  for (const [index, offered] of (await storesOf(changed, of)).entries()) {
+  const otherSettings = findOtherSettings(context, of);
+  const isWanted = (given.overwrite && otherSettings.length === 0) || (await isConfirmed(context, question));
+  if (!isWanted && otherSettings.length > 0) return needsOwnCall(otherSettings);
+  // If the saved credentials no longer work, `init` proposes the new ones in its plan, and the user confirms them like any change.
+  if (!isWanted && !isEtcdOpsError(await findBackups(savedStores[0]!, cluster))) return rerunWith('--overwrite');
+  const trialDraft = draft.copy();
+  takeCredentials(trialDraft, of, fromShell);
+  for (const [index, offered] of (await storesUsing(trialDraft, of)).entries()) {
     // Only an etcd host writes to the off-site copy. A workstation does not.
     const isWritten = (of === 'store' && index === 0) || draft.earlier.has('standby');
-    const lost = await findLostAccess(saved[index]!, offered, {
+    const lost = await findLostAccess(savedStores[index]!, offered, {
       cluster,
       mayWrite: isWritten && isWanted && !given.plan,
       signal,
@@ -163,16 +168,16 @@ async function isConfirmed({ given, ask }: InitContext, question: LocalizedText)
 }
 
 /** Returns the stores that use these credentials. An off-site copy without its own credentials may use those of the primary store. */
-async function storesOf(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpec[]> {
+async function storesUsing(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpec[]> {
   const options = await draft.options();
-  const copy = offsiteSpec(options)?.store;
-  if (of === 'offsite') return [copy!];
+  const offsiteStore = offsiteSpec(options)?.store;
+  if (of === 'offsite') return [offsiteStore!];
   const isShared =
-    copy !== undefined &&
-    copy.provider !== 'Local' &&
-    copy.credentials !== undefined &&
+    offsiteStore !== undefined &&
+    offsiteStore.provider !== 'Local' &&
+    offsiteStore.credentials !== undefined &&
     !draft.has('offsiteCredentialsFile');
-  return [storeSpec(options), ...(isShared ? [copy] : [])];
+  return [storeSpec(options), ...(isShared ? [offsiteStore] : [])];
 }
 
 function rerunWith(flags: string): LocalizedText {

@@ -54,15 +54,16 @@ export function findSettingsWithoutStore(of: StorePrefix): string[] {
  */
 function findRequestedChanges(context: InitContext): string[] {
   const { given } = context;
+  // Apply only the flags to a fresh draft, so that what planning has added since does not count as a change.
   const draft = context.draft.withoutChanges();
   takeGivenSettings({ ...context, draft });
   removeReceivers({ ...context, draft });
   const isGiven = (key: string): boolean =>
     [key, key.replace(/File$/, '')].some((name) => given[name as keyof InitOptions] !== undefined);
-  const settings = [...new Set([...draft.earlier.keys(), ...draft.values.keys()])].filter(
+  const changedKeys = [...new Set([...draft.earlier.keys(), ...draft.values.keys()])].filter(
     (key) => isGiven(key) && isChanged(draft, key),
   );
-  return [...settings, ...findOtherRequests(context)].map(flagName);
+  return [...changedKeys, ...findLaterRequests(context)].map(flagName);
 }
 
 function isChanged({ earlier, values, secrets }: SettingsDraft, key: string): boolean {
@@ -72,11 +73,12 @@ function isChanged({ earlier, values, secrets }: SettingsDraft, key: string): bo
 }
 
 /** Returns the given flags that later planning steps will handle, and that differ from the saved settings. */
-function findOtherRequests({ given, draft: { earlier }, serviceVariables }: InitContext): string[] {
+function findLaterRequests({ given, draft: { earlier }, serviceVariables }: InitContext): string[] {
   const addsTo = (key: string, texts: readonly string[] = []): boolean =>
     texts.some((text) => earlier.get(key)?.includes(text) !== true);
   const { role, controlPlaneFiles, identityFile } = given;
   const requests = {
+    // A machine is a host so far if its file has the setting `standby`.
     role: role !== undefined && (role === 'host') !== earlier.has('standby'),
     installService: given.installService && serviceVariables === undefined,
     ssh: given.ssh !== undefined,

@@ -9,7 +9,6 @@ const SERVICE_TOOLS = '/var/cache/etcd-ops';
 /**
  * Checks that a host can start its private nats-server, before any key or setting is written. With --plan, a missing nats-server is only a
  * warning, because the launcher script downloads it only for a real run.
- * @throws EtcdOpsError BINARY_MISSING
  */
 export async function requireNatsServer(context: InitContext, hasService: boolean): Promise<void> {
   const { given, draft, environment, warnings } = context;
@@ -19,10 +18,10 @@ export async function requireNatsServer(context: InitContext, hasService: boolea
   if (path !== undefined && askVersion('nats-server', path) !== undefined) return;
   // The service's copy of nats-server is accepted without running it. The service's user can modify that file, so root must not execute it.
   if (path === undefined && hasService && (await find({ ETCD_OPS_TOOLS_DIR: SERVICE_TOOLS })) !== undefined) return;
-  const named = path ?? environment['ETCD_OPS_NATS_SERVER'];
+  const triedPath = path ?? environment['ETCD_OPS_NATS_SERVER'];
   const message = {
-    en: `Backups need nats-server, and ${named ? `${named} does not run` : 'this host has none'}`,
-    zh: `备份需要 nats-server，但${named ? ` ${named} 无法运行` : '本机没有'}`,
+    en: `Backups need nats-server, and ${triedPath ? `${triedPath} does not run` : 'this host has none'}`,
+    zh: `备份需要 nats-server，但${triedPath ? ` ${triedPath} 无法运行` : '本机没有'}`,
   };
   if (given.plan) {
     warnings.push({

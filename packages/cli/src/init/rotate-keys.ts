@@ -16,6 +16,7 @@ import { deriveDaemonKey, openHostSecrets } from '../store/host-secrets.ts';
 import { updateKeyFile } from './key-file.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
+/** A rotation replaces the recovery key and the daemon's key. */
 const KEYS_REPLACED = 2;
 
 /**
@@ -23,7 +24,6 @@ const KEYS_REPLACED = 2;
  * replaced, because the bucket holds a copy of the old daemon key that the old recovery key can decrypt. Each host derives the new daemon
  * key from the new recovery key, so all hosts get an identical key. The hosts can therefore rotate their keys in any order, and need not
  * trust the bucket.
- * @throws EtcdOpsError USAGE, CONFIG_INVALID.
  */
 export async function rotateKeys(
   { given, draft, warnings }: InitContext,
@@ -31,8 +31,8 @@ export async function rotateKeys(
   { name, etcd }: ChosenCluster,
 ): Promise<void> {
   const path = given.rotateKey!;
-  const earlier = draft.earlier.get('encryptionRecipients');
-  if (etcd === undefined || earlier === undefined || draft.has('encryptionRecipientsFile', 'identityCommand')) {
+  const oldRecipients = draft.earlier.get('encryptionRecipients');
+  if (etcd === undefined || oldRecipients === undefined || draft.has('encryptionRecipientsFile', 'identityCommand')) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: '--rotate-key only works on a host whose keys were set up by init, and only while etcd is running',
@@ -55,8 +55,9 @@ export async function rotateKeys(
   }
   const recoveryKey = await Identities.fromFiles([path]);
   const daemonKey = await deriveDaemonKey(recoveryKey, name);
-  const isRepeated = earlier.includes(daemonKey.recipients[0]!);
-  if (recoveryKey.recipients.length > 1 || (!isRepeated && earlier.includes(recoveryKey.recipients[0]!))) {
+  // The same rotation has already run on this host if the derived key is a recipient.
+  const isRepeated = oldRecipients.includes(daemonKey.recipients[0]!);
+  if (recoveryKey.recipients.length > 1 || (!isRepeated && oldRecipients.includes(recoveryKey.recipients[0]!))) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: `${path} must contain exactly one key, and it must be a new key that is not in use yet`,
@@ -71,7 +72,8 @@ export async function rotateKeys(
   const recipients = [...daemonKey.recipients, ...recoveryKey.recipients, ...(given.encryptionRecipients ?? [])];
   const confirmed = (await checkRecipients(recipients)).texts;
   draft.set('encryptionRecipients', confirmed);
-  const dropped = earlier.filter((one) => !confirmed.includes(one));
+  const dropped = oldRecipients.filter((one) => !confirmed.includes(one));
+  // Warn if a further recipient is dropped, beyond the keys that the rotation replaces.
   if (dropped.length > (isRepeated ? 0 : KEYS_REPLACED)) {
     warnings.push({
       en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep encrypting backups for one of these keys, such as an escrow key, repeat the command and pass that public key with --encryption-recipients.`,
@@ -86,10 +88,7 @@ export async function rotateKeys(
   await updateKeyFile(draft, { cluster: name, added: [secrets?.keys, daemonKey], confirmed, recoveryKey });
 }
 
-/**
- * Records that the user requested the new recipients, so that no daemon warns that the old recipients were removed.
- * @throws EtcdOpsError of the store.
- */
+/** Records that the user requested the new recipients, so that no daemon warns that the old recipients were removed. */
 export async function recordRotation(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
   const record = await readClusterRecord(store, cluster);
   if (record === undefined) return;

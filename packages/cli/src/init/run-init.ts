@@ -81,7 +81,8 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
   const path = resolve(given.config ?? defaultPath);
   const service = isRoot && path === system ? findPackagedService() : undefined;
   const hasService = given.role !== 'workstation' && (service !== undefined || (isRoot && given.installService));
-  const earlier = new Map([
+  // The settings in the service's environment file override those in the configuration file.
+  const earlierSettings = new Map([
     ...(await readSettings(service?.variables['ETCD_OPS_CONFIG'] || path, commands)),
     ...(service?.settings ?? []),
   ]);
@@ -91,7 +92,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     environment: { ...service?.variables, ...shell },
     serviceVariables: service?.variables,
     unitEnvironment: hasService ? readUnitEnvironment() : {},
-    draft: new SettingsDraft(path, earlier, scratch.path),
+    draft: new SettingsDraft(path, earlierSettings, scratch.path),
     ask: !given.yes && process.stdin.isTTY && process.stderr.isTTY ? TERMINAL : NON_INTERACTIVE,
     warnings: [],
     signal: cancel.signal,
@@ -113,7 +114,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
   context.warnings.push(...notTaken);
   try {
     await warnOfSmallDisk(plan, context);
-    const result = resultOf(plan, context);
+    const result = describePlan(plan, context);
     const language = terminalLanguage();
     const show = (text: string): void => (given.output === 'json' ? undefined : emitText(text));
     show(`${renderPlan(plan, result, language)}\n`);
@@ -130,16 +131,17 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
       // Warnings are also shown after a failure, because a warning from the store test may explain why a later step failed.
       await applyInit(plan, context).finally(showWarnings);
     }
-    const config = path === user || path === system ? [] : ['--config', path];
+    const configFlags = path === user || path === system ? [] : ['--config', path];
     // Other commands find either default file, but `init` writes only the one that belongs to its user.
     const sudo = isRoot && (plan.service ?? shell['SUDO_USER']) !== undefined ? ['sudo'] : [];
     const initAgain = [...sudo, 'etcd-ops', 'init', ...(path === defaultPath ? [] : ['--config', path])];
     const ssh = await rehearseSsh(plan, context, initAgain);
     warnOfMissingCredentials(plan, context);
     showWarnings();
-    if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config, initAgain })}`);
+    if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config: configFlags, initAgain })}`);
     if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
   } catch (error) {
+    // If the service cannot reach something that this shell can, the note explains why.
     const note = plan.service && describeShellOnly(context);
     if (!(error instanceof CommandFailure)) {
       const isAccessError = isEtcdOpsError(error) && /^(?:STORE_|HOST_FAILED)/.test(error.code);
@@ -157,7 +159,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
   }
 }
 
-function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): InitResult {
+function describePlan(plan: InitPlan, { given, draft, warnings }: InitContext): InitResult {
   return {
     applied: !given.plan,
     role: plan.etcd === undefined ? 'workstation' : 'host',
@@ -177,6 +179,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
   };
 }
 
+/** Asks before existing settings are replaced, or before a host is set up. An answer is undefined if there is no terminal. */
 async function requireConsent({ replaced, config, role }: InitResult, { given, ask }: InitContext): Promise<void> {
   // These flags explicitly request a replacement, so the settings that they change need no further confirmation.
   const requested = [

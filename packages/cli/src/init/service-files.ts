@@ -30,29 +30,32 @@ export function planCopies(
   environment: Readonly<Record<string, string | undefined>>,
 ): FileCopy[] {
   const copies: FileCopy[] = [];
-  const isReadable = (path: string): boolean =>
+  const serviceCanRead = (path: string): boolean =>
     !HIDDEN.test(path) &&
     !HIDDEN.test(realpathSync(path)) &&
     spawnSync('test', ['-r', path], { uid: user.uid, gid: user.gid }).status === 0;
   // A TLS certificate and its key are always copied together. Otherwise, after a renewal, the new certificate would not match the old key.
   const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
-    (path) => path !== undefined && !isReadable(path),
+    (path) => path !== undefined && !serviceCanRead(path),
   );
   /** Returns the path of the copy, if a copy is needed. */
   const planCopy = (key: string, path: string): string | undefined => {
+    // The files in the secrets folder are already readable by the service.
     if (path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) return undefined;
     // If `path` is a file and not a directory, `names` is one empty string, so that `join(path, name)` is the file itself.
     const names = statSync(path).isDirectory()
       ? readdirSync(path).filter((name) => statSync(join(path, name), { throwIfNoEntry: false })?.isFile())
       : [''];
     const isOfUnreadablePair = isPairUnreadable && (key === 'cert' || key === 'key');
-    if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name)))) {
+    if (!isOfUnreadablePair && serviceCanRead(path) && names.every((name) => serviceCanRead(join(path, name)))) {
       return undefined;
     }
+    // A directory is copied to a directory whose name ends in `.d`.
     const copyPath = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
     for (const name of names) {
       const [original, copy] = [join(path, name), join(copyPath, name)];
       draft.secrets.set(copy, decodeLines(readFileSync(original)));
+      // Only the files in `copies` are refreshed later (see `HIDDEN`).
       if (!HIDDEN.test(original)) copies.push({ original, copy });
     }
     return copyPath;

@@ -17,14 +17,14 @@ export function locateIdentityCommand(
 ): void {
   if (given.identityCommand === undefined || draft.get('identityCommand') !== given.identityCommand) return;
   const [program, ...args] = commandWords(given.identityCommand);
-  const findIn = (path = ''): string | undefined =>
+  const findInPath = (path = ''): string | undefined =>
     path
       .split(delimiter)
       .map((folder) => resolve(folder, program))
       .find(isExecutable);
   const isRelative = program.includes('/') && !program.startsWith('/');
-  const found = isRelative ? resolve(program) : findIn(environment['PATH']);
-  if (found !== undefined && (isRelative || found !== findIn(pathOfDaemon))) {
+  const found = isRelative ? resolve(program) : findInPath(environment['PATH']);
+  if (found !== undefined && (isRelative || found !== findInPath(pathOfDaemon))) {
     draft.set('identityCommand', shellLine([found, ...args]));
   }
 }
@@ -32,7 +32,6 @@ export function locateIdentityCommand(
 /**
  * Rejects directories and programs that systemd's sandbox hides from the service. Unlike single files, they cannot be copied for the
  * service. The other checks of `init` run outside the sandbox, so they would not notice the problem.
- * @throws EtcdOpsError USAGE
  */
 export function refuseHiddenPaths(
   { draft }: InitContext,
@@ -46,6 +45,7 @@ export function refuseHiddenPaths(
   const isNew = (key: string): boolean =>
     service?.unitSource !== undefined || String(draft.earlier.get(key)) !== String(draft.values.get(key));
   const command = draft.get('identityCommand');
+  // Each key is the example flag that the error suggests.
   const paths = {
     '--bucket /var/backups/...': storeSpec.provider === 'Local' && isNew('bucket') ? [storeSpec.bucket] : [],
     '--offsite-bucket /mnt/...': offsite?.store.provider === 'Local' ? [offsite.store.bucket] : [],
@@ -53,6 +53,7 @@ export function refuseHiddenPaths(
       command !== undefined && isNew('identityCommand') ? commandWords(command) : [],
   };
   for (const [flag, words] of Object.entries(paths)) {
+    // The added slash makes `/tmp` itself match. `/dev/null` and the standard streams are not hidden.
     const path = words.find((word) => HIDDEN.test(`${word}/`) && !/^\/dev\/(?:null|std)/.test(word));
     if (path === undefined) continue;
     throw missingAnswer({ en: `systemd hides ${path} from the service`, zh: `systemd 不允许服务访问 ${path}` }, flag);

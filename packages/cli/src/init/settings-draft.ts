@@ -16,7 +16,6 @@ export type SettingTexts = Map<string, readonly string[]>;
 
 /** The settings and secrets that `init` is going to write. They can be tested before they are installed. */
 export class SettingsDraft {
-  /** The path of the configuration file. */
   readonly path: string;
   /** The private directory for secrets, next to the configuration file. */
   readonly secretsFolder: string;
@@ -79,6 +78,7 @@ export class SettingsDraft {
     if (value !== undefined && !this.values.has(key)) this.set(key, value);
   }
 
+  /** Returns the path of a setting's private file: `notifyUrlFile` becomes `<secretsFolder>/notify-url`. */
   secretPath(key: string): string {
     return join(this.secretsFolder, flagName(key).replace(/-(?:file|dir)$/, ''));
   }
@@ -105,6 +105,7 @@ export class SettingsDraft {
 
   /** Returns the names of the existing settings and secrets that saving this draft would overwrite or remove. */
   replaced(): string[] {
+    // A file whose new content only appends to the old content loses nothing.
     const isRewritten = (path: string): boolean =>
       this.secrets.has(path) && existsSync(path) && !this.secrets.get(path)!.startsWith(readFileSync(path, 'utf8'));
     const changed = [...this.earlier].filter(([key, texts]) => String(this.values.get(key)) !== String(texts));

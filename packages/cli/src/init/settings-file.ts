@@ -79,14 +79,15 @@ export async function renderSettings(
     document.commentBefore ??= ownText(HEADING);
     document.contents = new YAMLMap();
   }
-  const top = document.contents as YAMLMap;
+  const topLevel = document.contents as YAMLMap;
   // Without quotes, YAML would read `null` and `~` as an empty value.
   const scalarOf = (one: string) =>
     Object.assign(new Scalar(one), /^(?:null|~)$/i.test(one) && { type: Scalar.QUOTE_SINGLE });
   const nodeOf = (texts: readonly string[]) =>
     texts.length === 1 ? scalarOf(texts[0]!) : document.createNode(texts.map(scalarOf));
   const byName = settingsByName(flagsOf(DAEMON_COMMAND));
-  for (const map of [top, top.get(DAEMON_COMMAND.name)].filter(isMap)) {
+  // 1. Update or remove the existing entries, at the top level and in the daemon's section. Entries of other commands get the key ''.
+  for (const map of [topLevel, topLevel.get(DAEMON_COMMAND.name)].filter(isMap)) {
     map.items = map.items.filter((pair) => {
       const key = (isScalar(pair.key) && byName.get(String(pair.key.value))?.key) || '';
       const texts = settings.get(key);
@@ -95,26 +96,29 @@ export async function renderSettings(
     });
   }
 
+  // 2. Add the new settings to their paragraphs. Those without a paragraph are grouped under `undefined`.
   const added = Map.groupBy(
     flagsOf(DAEMON_COMMAND).filter(({ key }) => settings.has(key) && !earlier.has(key)),
     ({ flag }) => PARAGRAPHS.find(({ sections }) => sections.includes(flag.section ?? '')),
   );
   const commentedKey = (name: string, comment: LocalizedText) =>
-    Object.assign(new Scalar(name), { commentBefore: ` ${ownText(comment)}`, spaceBefore: top.items.length > 0 });
+    Object.assign(new Scalar(name), { commentBefore: ` ${ownText(comment)}`, spaceBefore: topLevel.items.length > 0 });
   for (const paragraph of PARAGRAPHS) {
     for (const [index, { key, name }] of (added.get(paragraph) ?? []).entries()) {
-      top.add(new Pair(index === 0 ? commentedKey(name, paragraph) : name, nodeOf(settings.get(key)!)));
+      topLevel.add(new Pair(index === 0 ? commentedKey(name, paragraph) : name, nodeOf(settings.get(key)!)));
     }
   }
+  // 3. Add the remaining settings to the daemon's section.
   for (const { key } of added.get(undefined) ?? []) {
-    if (!top.has(DAEMON_COMMAND.name)) {
-      top.add(new Pair(commentedKey(DAEMON_COMMAND.name, DAEMON_COMMENT), new YAMLMap()));
+    if (!topLevel.has(DAEMON_COMMAND.name)) {
+      topLevel.add(new Pair(commentedKey(DAEMON_COMMAND.name, DAEMON_COMMENT), new YAMLMap()));
     }
-    const section: unknown = top.get(DAEMON_COMMAND.name, true);
+    const section: unknown = topLevel.get(DAEMON_COMMAND.name, true);
+    // An empty section is parsed as a scalar, and is replaced by a map that keeps its comment.
     if (isScalar(section) && !section.value) {
-      top.set(DAEMON_COMMAND.name, Object.assign(new YAMLMap(), { commentBefore: section.comment }));
+      topLevel.set(DAEMON_COMMAND.name, Object.assign(new YAMLMap(), { commentBefore: section.comment }));
     }
-    top.setIn([DAEMON_COMMAND.name, flagName(key)], nodeOf(settings.get(key)!));
+    topLevel.setIn([DAEMON_COMMAND.name, flagName(key)], nodeOf(settings.get(key)!));
   }
   return document.toString({ lineWidth: 0 });
 }

@@ -47,6 +47,7 @@ export function adoptReceivers(draft: SettingsDraft, { fields: shared, isAuthent
   if (!isAuthentic) return;
   const hasWebhook = draft.has('notifyUrlFile');
   const isAdopted = (key: (typeof FILE_SETTINGS)[number] | (typeof TEXT_SETTINGS)[number]): boolean =>
+    // A host with its own webhook takes none of the shared `notify` settings, but may still take the heartbeat.
     shared[key] !== undefined && !draft.has(key) && !(hasWebhook && key.startsWith('notify'));
   for (const key of FILE_SETTINGS.filter(isAdopted)) draft.setSecret(key, shared[key]!);
   for (const key of TEXT_SETTINGS.filter(isAdopted)) draft.set(key, shared[key]!);
@@ -69,7 +70,6 @@ export function hasSharedKey(draft: SettingsDraft): boolean {
 /**
  * Saves the settings and secrets for other hosts in the cluster's record, unless the record is already up to date. A bucket with object
  * lock may refuse to replace the record.
- * @throws EtcdOpsError of the store.
  */
 export async function shareWithHosts(store: ObjectStore, cluster: string, context: InitContext): Promise<void> {
   const record = await readRecord(store, cluster);
@@ -77,6 +77,7 @@ export async function shareWithHosts(store: ObjectStore, cluster: string, contex
   if (!isDeepStrictEqual(wanted, record)) await store.put(clusterRecordKey(cluster), encodeClusterRecord(wanted));
 }
 
+/** Returns the cluster's record with what other hosts need: whether alerts are set up, the files' recipients, and the sealed secrets. */
 export async function withSharedSecrets(record: ClusterRecord, context: InitContext): Promise<ClusterRecord> {
   const { draft, given } = context;
   return {
@@ -87,6 +88,7 @@ export async function withSharedSecrets(record: ClusterRecord, context: InitCont
   };
 }
 
+/** Returns the shared secrets, authenticated and encrypted, in base64. Unchanged secrets keep their stored form. */
 async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: InitContext): Promise<string> {
   const { cluster } = record;
   const recipients = draft.values.get('encryptionRecipients')!;

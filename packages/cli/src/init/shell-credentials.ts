@@ -55,12 +55,13 @@ export function hasOtherCredentials(
  */
 export function ownFileOf(draft: SettingsDraft, of: StorePrefix, keys: object): string | undefined {
   const saved = credentialsPath(draft, of);
+  // A file outside the secrets folder is the user's own. So is the original of a copy.
   if (saved !== draft.secretPath(`${of}CredentialsFile`)) return saved;
   if (existsSync(draft.originalLink(saved))) return readlinkSync(draft.originalLink(saved));
   const fields = tryParseJson(textOf(saved) || '{}');
-  const isCopied =
+  const isWrittenByInit =
     fields instanceof Object && Object.keys(fields).every((name) => name in keys || COPIED_FIELD.test(name));
-  return isCopied ? undefined : saved;
+  return isWrittenByInit ? undefined : saved;
 }
 
 function isFolder(path: string): boolean {

@@ -72,6 +72,7 @@ async function writeRecoveryKey(
  */
 async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext): Promise<void> {
   const [path] = given.identityFile ?? [];
+  // A key from a pipe or a file descriptor, such as `/dev/stdin`, cannot be linked. Files in /dev/shm can.
   if (
     etcd !== undefined ||
     path === undefined ||
@@ -87,6 +88,7 @@ async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext
 }
 
 async function writeSettings({ draft, service }: InitPlan, { commands }: InitContext): Promise<void> {
+  // With a service, root owns the files and the service's group may read them. Otherwise only the owner has access.
   const setPermissions = async (path: string, mode: number): Promise<void> => {
     if (service !== undefined) await chown(path, 0, service.gid);
     await chmod(path, service === undefined ? mode & 0o700 : mode);
@@ -103,10 +105,10 @@ async function writeSettings({ draft, service }: InitPlan, { commands }: InitCon
     await symlink(original, draft.originalLink(copy));
   }
   // An earlier `init` may have set this machine up as a workstation. The files from that run are not readable by the service's group.
-  const named = [...draft.values.values()]
+  const secretFiles = [...draft.values.values()]
     .flat()
     .filter((path) => dirname(path) === draft.secretsFolder && !path.endsWith('.d'));
-  for (const path of new Set([...named, ...draft.secrets.keys()])) {
+  for (const path of new Set([...secretFiles, ...draft.secrets.keys()])) {
     await setPermissions(path, 0o640);
     for (const folder of [dirname(path), draft.secretsFolder]) await setPermissions(folder, 0o750);
   }

@@ -5,10 +5,7 @@ import type { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 type KeysOf<Schema> = Schema extends z.ZodObject<infer Shape, z.core.$ZodObjectConfig> ? keyof Shape : never;
 type InspectedFact = KeysOf<(typeof INSPECT_DOCUMENTS)[keyof typeof INSPECT_DOCUMENTS]>;
 
-/**
- * Chinese labels of the fields that `inspect` and `info` print. English labels, and the labels of unlisted fields, are derived from the
- * JSON name.
- */
+/** Chinese labels of the fields that `inspect` and `info` print. All other labels are derived from the field's JSON name. */
 const LABELS_ZH: Record<Exclude<InspectedFact, 'kind' | 'warnings' | 'damages' | 'changes'>, string> &
   Record<string, string> = {
   path: '路径',
@@ -120,6 +117,7 @@ const KINDS_ZH: Readonly<Record<string, string>> = {
 export function factLabel(name: string): string {
   const en = name
     .replace('hashKv', 'HashKV')
+    // The last `replaceAll` handles the word after `v2`, as in `v2Keys`.
     .replace('v2', 'v2 ')
     .replaceAll(/(?<=[a-z0-9])[A-Z](?=[a-z])/g, (letter) => ` ${letter.toLowerCase()}`)
     .replaceAll(/ +([A-Z])(?=[a-z])/g, (_, letter: string) => ` ${letter.toLowerCase()}`);

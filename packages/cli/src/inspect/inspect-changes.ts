@@ -27,6 +27,7 @@ export async function inspectChanges(path: string, { signal }: InspectContext): 
     for (let row = 0; row < rows.rowCount; row++) facts[rows.isTombstone(row) ? 'deletions' : 'puts']++;
     const [firstRevision, lastRevision] = [rows.main(0), rows.main(rows.rowCount - 1)];
     const range = facts.ranges.at(-1);
+    // Extend the last range if these rows continue it.
     if (range?.cluster === cluster && range.timeline === timeline && range.lastRevision + 1 === firstRevision) {
       range.lastRevision = lastRevision;
     } else facts.ranges.push({ cluster, timeline, firstRevision, lastRevision });

@@ -25,7 +25,7 @@ export async function inspectDirectory(
   if (names.some((name) => WAL_SEGMENT.test(name))) return await inspectLog(path, context);
   const isMember = basename(resolve(path)) === 'member' && names.some((name) => name === 'snap' || name === 'wal');
   const dataDir = isMember ? dirname(resolve(path)) : path;
-  return describe(await inspectMember({ ...context, dataDir }), dataDir);
+  return describeDataDir(await inspectMember({ ...context, dataDir }), dataDir);
 }
 
 async function inspectLog(path: string, { signal }: InspectContext): Promise<Inspection> {
@@ -40,7 +40,7 @@ async function inspectLog(path: string, { signal }: InspectContext): Promise<Ins
   }
 }
 
-function describe({ state, store, wal, snapshot, damages }: InspectedMember, dataDir: string): Inspection {
+function describeDataDir({ state, store, wal, snapshot, damages }: InspectedMember, dataDir: string): Inspection {
   requireStoppedDataDir(state, dataDir);
   // Damage within one part of the data directory is reported with that part. Only inconsistencies between the parts are added here.
   const contradictions =

@@ -53,7 +53,7 @@ const RECORDS = {
   mark: decodeMark,
 } as const;
 
-type Part = Partial<Pick<Inspection, 'kind' | 'facts' | 'warnings'>>;
+type Findings = Partial<Pick<Inspection, 'kind' | 'facts' | 'warnings'>>;
 
 /** Detects the type of a file, and checks the whole file. Damage is part of the result, and other failures are thrown. */
 export async function inspectFile(path: string, context: InspectContext): Promise<Inspection> {
@@ -71,7 +71,7 @@ export async function inspectFile(path: string, context: InspectContext): Promis
   }
 }
 
-async function inspectAs(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Part> {
+async function inspectAs(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Findings> {
   switch (recognised.kind) {
     case 'database':
       return await inspectFull(path, recognised, context);
@@ -104,8 +104,9 @@ async function encryptionFacts(path: string, { encryption, bytes }: RecognisedFi
   return { encryption: { format: encryption, recipients }, timeline, firstRevision, lastRevision, clusterId };
 }
 
-async function inspectFull(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Part> {
+async function inspectFull(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Findings> {
   const { codec, encryption, archive, bytes } = recognised;
+  // `transferDamage` recognises a plain snapshot that is empty, is truncated or was copied as text.
   const damage = codec === 'none' && (encryption ?? archive) === undefined ? transferDamage(path) : undefined;
   if (damage !== undefined) throw damage;
   const manifest = manifestBeside(path);
@@ -115,14 +116,14 @@ async function inspectFull(path: string, recognised: RecognisedFile, context: In
   const store = await inspectStore(plain.path, context);
   if (manifest !== undefined) checkRevisions(path, store, manifest);
   const { cluster, timeline, clusterId, memberId, etcdVersion, createdAt } = manifest ?? {};
-  const known = { cluster, timeline, clusterId, memberId, etcdVersion, createdAt };
+  const manifestFacts = { cluster, timeline, clusterId, memberId, etcdVersion, createdAt };
   const noHash = new Warning('noTrailingHash', {});
   return {
     facts: {
       codec,
       trailingHash: store.trailingHash,
       manifest: manifest === undefined ? 'absent' : 'fits',
-      ...known,
+      ...manifestFacts,
       ...storeFacts(store),
     },
     warnings: [...(store.trailingHash === 'absent' ? [noHash] : []), ...storeWarnings(store)],
@@ -174,7 +175,7 @@ async function readPlain(
   return encryption === undefined ? stored : await decryptBuffer(path, stored, identities);
 }
 
-async function inspectLeases(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Part> {
+async function inspectLeases(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Findings> {
   const { records, clusterId, observedMs, ...facts } = decodeLeaseObject(await readPlain(path, recognised, context));
   return {
     facts: {
@@ -187,7 +188,7 @@ async function inspectLeases(path: string, recognised: RecognisedFile, context: 
   };
 }
 
-async function inspectDelta(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Part> {
+async function inspectDelta(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Findings> {
   const { signal } = context;
   const plain = await readPlain(path, recognised, context);
   const { facts, leases, rowBlocks } = await decodeDelta(plain, { signal });
@@ -211,7 +212,7 @@ async function inspectDelta(path: string, recognised: RecognisedFile, context: I
   };
 }
 
-function inspectDocument(path: string, bytes: number): Part {
+function inspectDocument(path: string, bytes: number): Findings {
   const content = readBounded(path, bytes);
   const [, recordKind] = /"kind":\s*"(\w+)"/.exec(content.toString('utf8')) ?? [];
   if (recordKind === 'ended') return { kind: 'ended record' };
@@ -226,6 +227,7 @@ function inspectDocument(path: string, bytes: number): Part {
     return { kind: document, facts };
   }
   const { kind: _, ...manifest } = decodeManifest(content);
+  // A manifest is named like its full snapshot, plus `.json`.
   const full = join(dirname(path), basename(path).replace(/\.json$/, ''));
   const fullBytes = statSync(full, { throwIfNoEntry: false })?.size;
   const state = fullBytes === undefined ? 'absent' : fullBytes === manifest.storedBytes ? 'present' : 'of another size';
@@ -233,10 +235,7 @@ function inspectDocument(path: string, bytes: number): Part {
   return { kind: 'manifest', facts: { ...manifest, full: state }, warnings: state === 'present' ? [] : [warning] };
 }
 
-/**
- * Detects the type of a JSON document by its fields, because files may have been renamed. An unrecognizable document is treated as a
- * damaged manifest.
- */
+/** Detects a JSON document's type by its fields, because files may have been renamed. An unknown one counts as a damaged manifest. */
 function documentKind(content: Buffer): 'manifest' | 'cluster record' | 'timeline record' {
   const text = content.toString('utf8');
   if (/"kind":\s*"full"/.test(text)) return 'manifest';

@@ -44,6 +44,7 @@ export async function printChangeTable(changes: AsyncIterable<CapturedChange>, o
       hasBinary ||= asText(put.value) === undefined;
       text += indented(forTerminal(put.value));
     }
+    // `write` returns false once the reader has closed the output.
     if (!(await output.write(text))) return;
   }
   if (hasBinary) output.add(ownText(BINARY_NOTE));

@@ -10,7 +10,6 @@ const OBSTACLES: Partial<Record<ErrorCode, LocalizedText>> = {
   DISK_FAILED: { en: 'unreadable', zh: '无法读取' },
 };
 
-/** Returns the document for `-o json`. */
 export function inspectionDocument(path: string, { kind, facts, warnings, damages }: Inspection): unknown {
   return {
     path,
@@ -39,9 +38,9 @@ function isIntact(damages: Inspection['damages']): boolean | null {
   return damages.every(({ code }) => code in OBSTACLES) ? null : false;
 }
 
-function factRows(facts: Readonly<Record<string, unknown>>, before = ''): string[][] {
+function factRows(facts: Readonly<Record<string, unknown>>, labelPrefix = ''): string[][] {
   return Object.entries(facts).flatMap(([name, value]): string[][] => {
-    const label = `${before}${factLabel(name)}`;
+    const label = `${labelPrefix}${factLabel(name)}`;
     if (value === undefined || value === null) return [];
     if (name === 'ranges') return (value as RevisionRange[]).map((range) => [label, rangeText(range)]);
     if (Array.isArray(value)) return listRows(label, value);
@@ -61,6 +60,7 @@ function rangeText({ cluster, timeline, firstRevision, lastRevision }: RevisionR
 function listRows(label: string, values: readonly unknown[]): string[][] {
   if (values.length === 0) return [];
   if (values.every((value) => typeof value !== 'object')) return [[label, values.join(', ')]];
+  // Each object gets its own row, under the singular of the label.
   return values.map((value) => [
     label.replace(/s$/, ''),
     Object.values(value as object)

@@ -26,24 +26,24 @@ import type { HashOptions } from './hash-flags.ts';
 export async function runHash(options: HashOptions, file: string): Promise<void> {
   using cancel = cancelOnSignal();
   const path = await findDatabase(resolve(file), cancel.signal);
-  using line = new ProgressLine(process.stderr, options.progress);
+  using progressLine = new ProgressLine(process.stderr, options.progress);
   try {
-    const result = await hashOf(path, options, cancel.signal, line);
-    line.clear();
-    emit(path, result, options.output);
+    const result = await computeHash(path, options, cancel.signal, progressLine);
+    progressLine.clear();
+    emitHash(path, result, options.output);
   } catch (error) {
     throw asDiskFailure(error, path);
   }
 }
 
-async function hashOf(
+async function computeHash(
   path: string,
   options: HashOptions,
   signal: AbortSignal,
-  line: ProgressLine,
+  progressLine: ProgressLine,
 ): Promise<HashKVResult> {
   const { revision, compactRevision, tempDir } = options;
-  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  const onProgress = (phase: string, done: number, total: number): void => progressLine.update(phase, done, total);
   const identities = await identitiesOf(options);
   const { kind, ...packing } = recogniseFile(path);
   if (kind !== 'database') {
@@ -112,6 +112,7 @@ export function checkHashRange(
     });
   }
   const { compactRevision } = wanted;
+  // A compact revision can be simulated only from the file's own compact revision up to the revision that is hashed.
   if (compactRevision === undefined || (compactRevision >= info.compactRevision && compactRevision <= revision)) return;
   throw new EtcdOpsError('USAGE', {
     message: {
@@ -125,7 +126,7 @@ export function checkHashRange(
   });
 }
 
-function emit(path: string, result: HashKVResult, output: 'table' | 'json'): void {
+function emitHash(path: string, result: HashKVResult, output: 'table' | 'json'): void {
   const { hash, revision, compactRevision } = result;
   if (output === 'json') return emitJson({ path, hash, revision, compactRevision });
   const row = [String(hash), String(revision), String(compactRevision)];
