@@ -23,9 +23,7 @@ interface Waiting {
 }
 
 const POLL_MS = 500;
-/**
- * How long to wait for the upload of the changes that precede the full snapshot. Changes that are not uploaded by then are still in etcd.
- */
+/** How long to wait for the upload of the changes that precede the full snapshot. Any that remain by then are still in etcd. */
 const UPLOAD_WAIT_MS_MAX = 30_000;
 
 /**

@@ -208,10 +208,7 @@ export class LocalReads implements Reads {
     });
   }
 
-  /**
-   * Reads the keys that were selected for an undelete, with their values. The caller is a console that can connect to the running cluster,
-   * but cannot read the backups itself.
-   */
+  /** Reads the keys and values for an undelete, for a console that can reach the running cluster but cannot read the backups. */
   async keysToUndelete(momentRef: MomentRef, body: PlanRequest): Promise<SentKeys> {
     using memory = SERVICE_PLANS.begin();
     return await this.withBackups(momentRef, body, async ({ backups }) =>

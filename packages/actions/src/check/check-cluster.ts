@@ -79,10 +79,7 @@ export interface CheckRequest {
   fullProbe?: boolean | undefined;
   /** Set to search the bucket's object versions for backups that another program has deleted or replaced. */
   changes: { sinceMs: number | undefined } | undefined;
-  /**
-   * Whether the check fails while an alarm about a large deletion is active. Each alarm creates a pin. The alarm counts as active as long
-   * as that pin is in the store.
-   */
+  /** Whether the check fails while a deletion alarm is active. An alarm is active as long as the pin that it created is in the store. */
   deletions: boolean;
   limits: AgeLimits;
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;

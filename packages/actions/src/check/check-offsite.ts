@@ -101,8 +101,9 @@ async function judgeCopy(
   // Gaps are ignored while a copy is in progress. If the copy never completes, it is reported as overdue below.
   const settled = isCopyComplete(inventory) ? facts : { ...facts, later: undefined, gaps: [] };
   const damage = findDamage(settled, nowMs);
-  if (damage !== undefined)
+  if (damage !== undefined) {
     return warn({ ...ABOUT, why: withStoreName(damage.why), remedy: repair(name), code: damage.code! });
+  }
 
   // `due` is the newest state that should have been copied by now.
   const due = first && newestStoredBefore(first.inventory, nowMs - copyLimitMs(periodMs));

@@ -45,10 +45,7 @@ export async function readEtcdFacts(
   return { cluster: assessCluster(observed), rights, clocks, namespaced: namespaced.flat() };
 }
 
-/**
- * Detects an endpoint that serves only the keys under one prefix, such as a gRPC proxy with a namespace. Other errors are ignored here,
- * because other checks report them.
- */
+/** Detects an endpoint that serves only one prefix, such as a gRPC proxy with a namespace. Other checks report any other error. */
 async function findNamespace(endpoint: string, access: EtcdAccess, signal: AbortSignal): Promise<EndpointFacts[]> {
   using member = new EtcdMember(endpoint, access);
   const failure = await orError(async () => await member.requireWholeKeySpace({ signal }));

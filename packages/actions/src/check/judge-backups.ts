@@ -27,9 +27,7 @@ const SUBJECTS = {
 } satisfies Record<string, LocalizedText>;
 type FindingId = keyof typeof SUBJECTS;
 
-/**
- * Maps each problem of a repository to the id, level and error code that `check` reports for it. Monitoring scripts depend on these values.
- */
+/** Maps each problem of a repository to the id, level and error code that `check` reports. Monitoring scripts depend on these values. */
 export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof fail, ErrorCode]>> = {
   'no-backup': ['backup.full', fail, 'NO_BACKUP'],
   'full-old': ['backup.full', fail, 'BACKUP_STALE'],
@@ -62,8 +60,9 @@ export function judgeBackups(facts: BackupFacts, context: RepositoryContext): Ch
     // Without a full snapshot, there is nothing to observe.
     const observed = facts.newestFull === undefined ? undefined : OBSERVATIONS[id]?.(facts, context);
     const about = { id, what: SUBJECTS[id] };
-    if (topicProblems.length === 0)
+    if (topicProblems.length === 0) {
       return observed === undefined ? [] : [observed.level({ ...about, why: observed.why })];
+    }
     return topicProblems.map((problem) => {
       const [, level, code] = REPORTED_AS[problem.id]!;
       const { message, advice, command } = kindOf(problem.id).describe(problem.facts);
@@ -209,10 +208,7 @@ export function unreadableBackups(error: EtcdOpsError): CheckFinding {
   return fail({ ...findingOfFailure(error), id: 'backup.full', what: unknownBackups().what });
 }
 
-/**
- * Fails `check --deletions` for each active alarm about a large deletion. Each alarm creates a pin. That pin is the only record of the
- * alarm in the store.
- */
+/** Fails `check --deletions` for each active alarm about a large deletion. An alarm's pin is its only record in the store. */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
   if (pins.length === 0) {

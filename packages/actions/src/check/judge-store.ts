@@ -132,8 +132,9 @@ function judgeProbe(probe: ProbeFacts, { isReader = false }: StoreFacts): CheckF
 function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
   const about = { id: 'store.read', what: { en: 'read', zh: '读取' } };
   if (read === 'same') return ok({ ...about, why: { en: 'an object can be read back', zh: '可以读出写入的内容' } });
-  if (read !== 'other')
+  if (read !== 'other') {
     return failWithCause({ ...about, why: { en: 'an object cannot be read', zh: '无法读取对象' } }, read);
+  }
   return fail({
     ...about,
     why: { en: 'the data read back differs from the data written', zh: '读出的内容与写入的不同' },
@@ -352,10 +353,7 @@ function judgeLock({
   });
 }
 
-/**
- * Lists the lifecycle rules that delete or move objects of the repository. A rule applies if its prefix is inside the repository, or
- * contains the repository.
- */
+/** Lists the lifecycle rules that delete or move objects, and whose prefix is inside the repository or contains it. */
 function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckFinding[] {
   const about = { id: 'store.lifecycle', what: { en: 'lifecycle rules', zh: '生命周期规则' } };
   const applicable = rules.filter((rule) => prefix.startsWith(rule.prefix) || rule.prefix.startsWith(prefix));

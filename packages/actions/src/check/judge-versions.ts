@@ -4,10 +4,7 @@ import type { ProtectedRange, Protection, VersionsView, Remedy } from '@etcd-ops
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
-/**
- * Checks whether another program has deleted or replaced backups. Only a versioned bucket records such changes, so other stores get no
- * finding.
- */
+/** Checks whether another program has deleted or replaced backups. Only a versioned bucket records that, so others get no finding. */
 export function judgeChanges(view: VersionsView): CheckFinding[] {
   const about = { id: 'backup.changes', what: { en: 'outside changes', zh: '外部改动' } };
   if (view.kind === 'unversioned') return [];

@@ -179,10 +179,7 @@ function clockSkewMs(modifiedAtMs: number, startedMs: number, endedMs: number): 
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;
 }
 
-/**
- * Returns the free bytes of the file system that holds the directory, minus the reserved disk space. The directory does not have to exist
- * yet.
- */
+/** Returns the free bytes of the directory's file system, minus the reserve. The directory does not have to exist yet. */
 async function readFreeBytes(directory: string): Promise<number | undefined> {
   for (let path = directory; ; path = dirname(path)) {
     try {

@@ -22,10 +22,7 @@ import {
 } from '@etcd-ops/core';
 import { storeCompacted, type StoreCompactedOptions } from './store-compacted.ts';
 
-/**
- * The maximum number of attempts to erase the old history. More than one may be needed, because a running daemon can upload another full
- * snapshot with old history during an attempt.
- */
+/** The most attempts to erase the old history. A running daemon can upload another full snapshot with old history during an attempt. */
 const ROUNDS_MAX = 3;
 
 type CutoffContext = Omit<CollectionOptions, 'graceMs'> &

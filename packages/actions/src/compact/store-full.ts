@@ -107,9 +107,7 @@ async function appendSnapshotHash(path: string, signal: AbortSignal): Promise<Pl
   return { path, bytes: (await stat(path)).size, sha256, runs: runs.finish(), isReadBack: true };
 }
 
-/**
- * Returns an object key that does not exist yet. Two full snapshots of the same revision get keys with different millisecond timestamps.
- */
+/** Returns an object key that does not exist yet. Two full snapshots of the same revision get different millisecond timestamps. */
 async function freeKey(
   store: ObjectStore,
   facts: { cluster: string; timeline: number; revision: number; codec: Codec; encryption?: 'age' },

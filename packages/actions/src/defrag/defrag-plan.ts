@@ -8,16 +8,11 @@ export interface DefragLimits {
   reclaimRatioMin: number;
   /** Maximum lag in raft entries of a healthy member. */
   lagEntriesMax: number;
-  /**
-   * True for a scheduled run. Such a run skips a local member whose free disk space is unknown, because etcd may crash if its disk fills
-   * up.
-   */
+  /** True for a scheduled run, which skips a local member whose free disk space is unknown. etcd may crash if its disk fills up. */
   skipsUnmeasurableDisks?: boolean;
 }
 
-/**
- * A member over its quota is defragmented only if that frees at least this many bytes. Otherwise the NOSPACE alarm would return at once.
- */
+/** A member over its quota is defragmented only if that frees this many bytes. Otherwise the NOSPACE alarm would return at once. */
 export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =
@@ -55,8 +50,9 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
     const skipped = fragmented.flatMap((member) => findDiskShortage(member, view) ?? []);
     if (skipped.length > 0) return { kind: 'no-room', skipped };
     const [unmeasured] = fragmented;
-    if (unmeasured !== undefined)
+    if (unmeasured !== undefined) {
       return { kind: 'unmeasurable', name: unmeasured.name, path: unmeasurablePath(unmeasured)! };
+    }
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',

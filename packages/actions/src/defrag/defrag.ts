@@ -17,15 +17,9 @@ export interface DefragOptions {
   requestTimeoutMs: number;
   /** How long to wait for the end of a full snapshot; default: 15 minutes. */
   snapshotTimeoutMs?: number;
-  /**
-   * Returns whether a full snapshot is running or about to start. etcd's metrics are not enough, because they show a snapshot only while it
-   * is being sent.
-   */
+  /** Returns whether a full snapshot is running or about to start. etcd's metrics show a snapshot only while it is being sent. */
   isFullRunning?: () => Promise<boolean>;
-  /**
-   * The daemon's state directory. If the data directory of a local member is not found, the member is assumed to use the same disk as this
-   * directory.
-   */
+  /** The daemon's state directory. A local member whose data directory is not found is assumed to use the same disk. */
   stateDir?: string;
   /** Whether the user has confirmed that each disk has enough free space. */
   skipDiskCheck?: boolean;
@@ -145,10 +139,7 @@ class DefragRun {
     return { ...view, members: await Promise.all(members) };
   }
 
-  /**
-   * Returns whether a snapshot is in progress. etcd makes a defragmentation wait for open snapshots, and the member serves no requests
-   * meanwhile.
-   */
+  /** Returns whether a snapshot is in progress. A defragmentation would wait for it, and the member would serve nothing meanwhile. */
   async #isSnapshotOpen({ members }: ClusterView): Promise<boolean> {
     const counts = await Promise.all(
       members.map(({ id, endpoint }) => countOpenCalls('Snapshot', endpoint!, { tls: this.#tls, memberId: id })),

@@ -39,10 +39,7 @@ function knownDiskSpace({ name: measured, disk }: MemberView) {
   return disk?.guess && { ...disk.guess, measured, isGuess: true, hasWal: true };
 }
 
-/**
- * Returns the error for a run that skipped members because of too little disk space. The error is not retriable, because a retry would find
- * the same disk space.
- */
+/** Returns the error for a run that skipped members for lack of disk space. It is not retriable, because a retry would find the same. */
 export function skippedForDiskSpace(skipped: readonly DiskShortage[], soFar: string): EtcdOpsError {
   const names = skipped.map(({ name }) => name);
   const { measured, neededBytes, freeBytes, path, isGuess } = skipped[0]!;

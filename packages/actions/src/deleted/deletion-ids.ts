@@ -4,9 +4,7 @@ import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
 import { listDeleted } from './list-deleted.ts';
 
-/**
- * The maximum number of deletions in one undelete. For each deletion, the preceding state of the cluster must be restored from the backups.
- */
+/** The maximum number of deletions in one undelete. For each of them, the preceding state must be restored from the backups. */
 const DELETIONS_MAX = 200;
 
 /**

@@ -64,10 +64,7 @@ async function mayHaveContinued(request: UndeleteRequest, { deletion, located, h
   return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= DELETION_GAP_MS;
 }
 
-/**
- * Returns whether an accident may be incomplete in the backups. That is the case if the newest backup ends shortly after its last known
- * deletion.
- */
+/** Returns whether an accident may be incomplete, because the backups end shortly after its last known deletion. */
 export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: BackupHistory): Promise<boolean> {
   const [{ endMs }, newest] = [joinParts(accident), await history.timeOf(history.newest)];
   return endMs !== undefined && newest !== undefined && newest.ms - endMs <= ACCIDENT_GAP_MS;
@@ -171,8 +168,9 @@ async function withLastValues(
   const edited = new Set<string>();
   for (const segment of history.segments().filter(({ after, to }) => after < lastRevision && to > revision)) {
     await segment.changes(range, (row) => {
-      if (!row.isTombstone && row.revision > revision && row.revision < (beganByKey.get(row.key) ?? 0))
+      if (!row.isTombstone && row.revision > revision && row.revision < (beganByKey.get(row.key) ?? 0)) {
         edited.add(row.key);
+      }
     });
   }
   return members.map((member) =>

@@ -35,8 +35,9 @@ export async function describeDeletions(
   // A key may have been deleted again later. Whether it exists now depends on its last removal.
   const lastRemovalByKey = new Map<string, SummaryRemoval>();
   for (const one of all.flatMap(({ removals }) => removals)) {
-    if (one.removal.began > (lastRemovalByKey.get(one.removal.key)?.removal.began ?? 0))
+    if (one.removal.began > (lastRemovalByKey.get(one.removal.key)?.removal.began ?? 0)) {
       lastRemovalByKey.set(one.removal.key, one);
+    }
   }
   const countsOf = (deletion: ListedDeletion): Pick<ListedDeletionFacts, 'keys' | 'lasting' | 'back' | 'state'> => {
     const lasting = lastingOf(deletion);

@@ -89,10 +89,7 @@ async function locateAccidents(
   return located;
 }
 
-/**
- * Describes the groups of related deletions for an undelete's result. If the request covers only a part of a group, `left` is the number of
- * keys that stay deleted.
- */
+/** Describes the accidents for an undelete's result. If the request covers only a part of one, `left` counts the keys that stay deleted. */
 export function describeAccidents(
   located: readonly LocatedDeletion[],
   keys: readonly DecodedKey[],

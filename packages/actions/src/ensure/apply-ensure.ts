@@ -71,10 +71,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   }
 }
 
-/**
- * Restores the member from the planned source. The source is either the backups or the data recovered from the damaged directory
- * (`salvaged`).
- */
+/** Restores the member, either from the backups or from the data that was recovered from the damaged directory (`salvaged`). */
 async function restore(
   { request, members, backups, salvaged }: EnsureRestore,
   oldTerm: number | undefined,
@@ -149,10 +146,7 @@ function describeState(state: DataDirState): Record<string, unknown> {
   };
 }
 
-/**
- * Moves a data directory aside, together with its WAL directory if that is separate. Either both are moved or neither.
- * @throws EtcdOpsError DISK_FAILED
- */
+/** Moves a data directory aside, together with its WAL directory if that is separate. Either both are moved or neither. */
 async function moveBoth(paths: { dataDir: string; walDir: string | undefined; stamp: string }): Promise<MovedAside[]> {
   const { dataDir, walDir, stamp } = paths;
   const moved: MovedAside[] = [];

@@ -49,8 +49,9 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
         moveAside: false,
       };
     case 'broken':
-      if (state.clusterId !== undefined && isForeign(state.clusterId, known))
+      if (state.clusterId !== undefined && isForeign(state.clusterId, known)) {
         return refuseForeign(state.clusterId, known);
+      }
       return { action: 'restore', reason: { en: state.reason, zh: `数据已损坏（${state.reason}）` }, moveAside: true };
     case 'healthy':
       return decideHealthy(state, backup, known);
@@ -97,10 +98,7 @@ function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);
 }
 
-/**
- * Returns whether the data was recently restored on purpose. A restore starts a new raft log, so the member has fewer raft entries than
- * revisions for a while.
- */
+/** Returns whether the data was recently restored on purpose. Its new raft log then still has fewer entries than revisions. */
 export function wasRestored(facts: DataDirFacts): boolean {
   return facts.consistentIndex + 1n < BigInt(facts.revision);
 }

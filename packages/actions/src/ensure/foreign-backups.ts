@@ -70,10 +70,7 @@ export function isTakeover({ before, now }: LostState, writers: readonly WriterE
   return earlier !== undefined && later !== undefined && !earlier.some((url) => later.includes(url));
 }
 
-/**
- * Refuses to restore backups that `whyForeign` attributes to another cluster.
- * @throws EtcdOpsError BACKUP_OF_OTHERS
- */
+/** Throws BACKUP_OF_OTHERS if `whyForeign` attributes the backups to another cluster. */
 export function refuseForeignBackups(
   plan: Pick<RestorePlan, 'timeline' | 'full' | 'latestObservedMs'>,
   writers: readonly WriterEntry[],

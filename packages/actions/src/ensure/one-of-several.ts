@@ -102,10 +102,7 @@ export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: 
   ];
 }
 
-/**
- * Warns if a newer backup exists than the requested revision. Otherwise a `--revision` that was forgotten in a unit file could restore an
- * old state unnoticed.
- */
+/** Warns if there is a newer backup, so that a `--revision` that was forgotten in a unit file does not restore an old state unnoticed. */
 export function olderStateWarnings(
   { revision }: { revision: number },
   newest: RestorePlan | undefined,

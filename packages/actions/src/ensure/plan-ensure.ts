@@ -183,10 +183,7 @@ export function inventoryOf(backups: Repository): Inventory {
   return backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
 }
 
-/**
- * Finds the newest restorable state. It is not an error here if there is no backup: an intact etcd may start without one, and a restore
- * does its own check.
- */
+/** Finds the newest restorable state. Having no backup is no error here: an intact etcd may start without one, and a restore checks. */
 async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
   const inventory = inventoryOf(backups);
   // For another tool's backups, the revision is taken from the file names, because reading all files would delay the start of etcd.
@@ -228,10 +225,7 @@ function refusal({ code, reason, remedy }: Extract<Decision, { action: 'refuse' 
   });
 }
 
-/**
- * Builds the error for a damaged data directory that has no backup. For a multi-member cluster, the remedy suggests recovering from the
- * other members' data directories.
- */
+/** Builds the error for a damaged data directory without a backup. For several members, it suggests the others' data directories. */
 function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: readonly LocalizedText[]): EtcdOpsError {
   const others = members.initialCluster.length > 1 ? RECOVER_FROM_DIRECTORIES : { en: '', zh: '' };
   return new EtcdOpsError('DATA_DIR_BROKEN', {

@@ -34,8 +34,8 @@ import { describeRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { removePlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
 /** Timeout for the first backup after a recovery. If the daemon's host is lost, failover to a standby takes about three minutes. */
-/** Timeout for the comparison of the new members' data. */
 const BACKUPS_MS_MAX = 600_000;
+/** Timeout for the comparison of the new members' data. */
 const COMPARE_MS_MAX = 60_000;
 /** Moves a host's old data aside and the new data into place. The recovery's `token` names the folder in which the new data is staged. */
 const SWAP = 'swap "$data/$token" "$token"';
@@ -252,10 +252,7 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
   };
 }
 
-/**
- * Waits until all hosts have joined the new cluster. The first failure cancels all waits, because the remaining members may never reach a
- * quorum.
- */
+/** Waits until all hosts have joined the new cluster. The first failure cancels all waits, because the rest may never reach a quorum. */
 async function awaitMembers({ plan, record, wait }: Run): Promise<void> {
   const ended = new AbortController();
   const shared = { ...wait, signal: AbortSignal.any([wait.signal, ended.signal]) };

@@ -22,9 +22,7 @@ export interface BuiltData {
   bytes: number;
   /** The checksum has the format of `cksum`. */
   checksum: string;
-  /**
-   * The content of a small marker file in the `member` directory. A resumed recovery uses it to recognise data that is already installed.
-   */
+  /** The content of a marker file in the `member` directory, by which a resumed recovery recognises data that is already installed. */
   receipt: string;
   target: EtcdTarget;
 }
@@ -115,10 +113,7 @@ export function keptFolders({ dataDir, logDir }: MemberHost, token: string): Mem
   return { member, wal: logDir === undefined ? `${member}/wal` : `${logDir}.lost-${token}` };
 }
 
-/**
- * Copies the database and the WAL of a stopped member into one data directory on this machine. Returns an error for each file that cannot
- * be read from the member's disk.
- */
+/** Copies a stopped member's database and WAL into one data directory on this machine. Returns an error for each unreadable file. */
 export async function fetchData(
   host: MemberHost,
   to: string,

@@ -103,8 +103,9 @@ export async function findHosts(
   }
   if (absences.some(({ isRunning }) => isRunning)) throw stillRunning(absences, request);
   const unconfirmed = absences.filter(({ needsConsent }) => needsConsent);
-  if (unconfirmed.length > 0 && (await confirmStopped?.(describeRisk(unconfirmed))) !== true)
+  if (unconfirmed.length > 0 && (await confirmStopped?.(describeRisk(unconfirmed))) !== true) {
     throw withoutConsent(unconfirmed, request);
+  }
   return absences;
 }
 

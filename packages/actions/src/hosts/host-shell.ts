@@ -14,10 +14,7 @@ export interface HostShell {
   readonly sudoPassword?: string;
   /** The directory that contains the system directories, if that is not `/`. */
   readonly root?: string;
-  /**
-   * The contents, by path, of the files that a recovery is going to write to a reinstalled host. The inspection of the host treats these
-   * files as if they already existed.
-   */
+  /** The contents, by path, of the files that a recovery will write to a blank host. An inspection treats them as if they existed. */
   readonly plannedFiles?: ReadonlyMap<string, string>;
   spawn(words: readonly string[]): ChildProcessWithoutNullStreams;
 }
@@ -134,8 +131,8 @@ export async function runScript(shell: HostShell, script: string, options: Scrip
   const failure = await started.ended;
   signal?.removeEventListener('abort', stop);
   if (signal?.aborted) throw cancelled();
-  // A failed script also breaks the sending of its input, so the script's error is thrown first.
   if (received.status === 'rejected') throw received.reason;
+  // A failed script also breaks the sending of its input, so the script's error is thrown first.
   if (failure !== undefined) throw failure;
   if (sent.status === 'rejected') throw sent.reason;
   return received.value;
@@ -149,9 +146,7 @@ export async function firstOutput({ stdout, ended }: StartedScript): Promise<str
   return first ?? '';
 }
 
-/**
- * Ends a script, and closes its pipes explicitly. With a shared ssh connection, the pipes would stay open after the ssh client has exited.
- */
+/** Ends a script, and closes its pipes. With a shared ssh connection, they would stay open after the ssh client has exited. */
 export function endScript({ child }: StartedScript): void {
   for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
   child.kill();

@@ -97,8 +97,8 @@ export class HostSite implements AsyncDisposable {
     const machines = this.hosts.filter(({ facts }) => isByName && facts.hostname === member.name);
     const known = this.hosts.find(runsMember) ?? (machines.length === 1 ? machines[0] : undefined);
     if (known !== undefined) return { host: known };
-    // Use the destination that the user has given for this member. Otherwise, guess destinations from the member and the first host.
     const { shell, name } = this.hosts[0]!;
+    // Use the destination that the user has given for this member. Otherwise, guess destinations from the member and the first host.
     const named = this.#named.find((one) => one.member === member.name)?.destination;
     // This error remains if there is no destination to try.
     let visit: HostProbe = {
@@ -144,9 +144,7 @@ export class HostSite implements AsyncDisposable {
     }
   }
 
-  /**
-   * Routes later etcd connections to each member through that member's host. Members without a known host are reached through `hosts[0]`.
-   */
+  /** Routes later etcd connections to each member through its host. Members without a known host are reached through `hosts[0]`. */
   async route(others: readonly (MemberSpec & { clientUrls?: readonly string[] })[]): Promise<void> {
     const ports = new Map<string, Port>();
     const add = (urls: readonly string[], port: (url: string) => Port): void =>

@@ -11,10 +11,7 @@ import { parseManifest } from './inspect/read-pods.ts';
 import { isSameMember, type MemberHost, type RunningCluster } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 
-/**
- * The temporary configuration file with which a member joins. It is written to the data directory, which etcd can read even from a
- * container.
- */
+/** The temporary configuration file with which a member joins. It is in the data directory, which etcd can read even in a container. */
 const JOIN_CONFIG = 'etcd-ops-join.yml';
 
 /** The scripts that start etcd with the temporary manifest or drop-in in `$text`. Their functions are in host-functions.ts. */
@@ -59,10 +56,7 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   await awaitEtcd(host, wait, hasJoined);
 }
 
-/**
- * Returns the manifest or the systemd drop-in with which a member joins. If etcd uses a configuration file, the temporary version of that
- * file is returned too.
- */
+/** Returns the manifest or systemd drop-in with which a member joins, and a temporary version of etcd's configuration file, if any. */
 export function joinSettings(
   { service, flags, configText, name }: HostEtcd,
   members: readonly MemberSpec[],
@@ -116,10 +110,7 @@ ExecStart=${command}
 `;
 }
 
-/**
- * Returns the instructions for running `kubeadm join` on a newly installed host. The token and the certificate key are secrets, so the user
- * creates them.
- */
+/** Returns the instructions for `kubeadm join` on a blank host. The user creates the token and the certificate key, which are secrets. */
 export function kubeadmSteps({ name, peerUrls }: MemberSpec, healthyHost: MemberHost): LocalizedText {
   const commands = shellSequence([
     `  kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${shellWord(name)} --ignore-not-found`,

@@ -311,10 +311,7 @@ function replacedClusterId(
   return isRecoveredOnDisks ? recoveredId : new Set(onDisks).size === 1 ? onDisks[0] : undefined;
 }
 
-/**
- * Rejects a host that does not have enough free disk space for this many bytes of new data.
- * @throws EtcdOpsError HOST_FAILED
- */
+/** Throws HOST_FAILED if a host does not have enough free disk space for this many bytes of new data. */
 export function refuseFullHost({ shell, dataDir, disk }: MemberHost, bytes: number): void {
   // The data that an interrupted recovery has staged will be deleted, so it counts as free.
   if (disk.freeBytes + disk.stagedBytes < bytes) {

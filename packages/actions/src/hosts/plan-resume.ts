@@ -66,10 +66,7 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
   return { kind: 'diverged', message, command };
 }
 
-/**
- * Returns the remaining steps of a recovery that was interrupted after it began replacing the members' data directories. Returns undefined
- * if the data has to be built again.
- */
+/** Returns the remaining steps of a recovery that was interrupted after it began the swap. Undefined if the data must be built again. */
 export function planResume({ site: { record, hosts } }: ObservedState): StepPlan | undefined {
   if (record === undefined || record.step === 'done' || !hasSwapped(record.step)) return undefined;
   // The new data is either in place, or still staged in the folder that is named after the token.

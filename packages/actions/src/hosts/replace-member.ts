@@ -219,10 +219,7 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   });
 }
 
-/**
- * Returns whether an interrupted run has left this host in the middle of a join. Such a host already has the data of a listed member, but
- * some of its services are still stopped.
- */
+/** Returns whether an interrupted run has left this host in the middle of a join: it has a listed member's data, but stopped services. */
 function isJoining({ facts, disk: { identity } }: MemberHost, { members }: RunningCluster): boolean {
   return facts.services.some(({ isDisabled }) => isDisabled) && members.some(({ id }) => id === identity?.memberId);
 }

@@ -67,10 +67,7 @@ export function isUnused({ disk }: MemberHost, statuses: readonly MemberStatus[]
   return status === undefined ? disk.record !== undefined && disk.record.step !== 'done' : status.revision <= 1;
 }
 
-/**
- * Refuses to replace members whose peer ports are still open.
- * @throws EtcdOpsError DATA_DIR_IN_USE, because two clusters would then serve the same data.
- */
+/** Throws DATA_DIR_IN_USE if the peer port of a member to replace is still open, because two clusters would then serve the same data. */
 export async function refuseRunningOriginals({ hosts, replaced }: StandIns): Promise<void> {
   const states = await onEach(replaced, ({ peerUrls }) => probePort({ shell: hosts[0]!.shell, url: peerUrls[0]! }));
   const running = replaced

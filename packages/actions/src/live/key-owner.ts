@@ -23,10 +23,7 @@ export class KeyOwners {
     this.#others = new OtherRegistries(etcd);
   }
 
-  /**
-   * Returns which of the common `--etcd-prefix` values are in use in this cluster. A prefix is in use if it contains the namespace
-   * `default`, which every Kubernetes cluster has.
-   */
+  /** Returns the common `--etcd-prefix` values that are in use. Those have the namespace `default`, as every Kubernetes cluster does. */
   async registries(): Promise<string[]> {
     const nowMs = monotonicMs();
     if (this.#cached === undefined || nowMs - this.#cached.atMs > CACHE_MS) {

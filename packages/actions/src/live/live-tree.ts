@@ -12,9 +12,7 @@ export interface CountableKeys {
   count(range: KeyRange): Promise<number>;
 }
 
-/**
- * Returns one level of the key tree of a running cluster. For large folders, only some of the keys are listed, and the rest are counted.
- */
+/** Returns one level of the key tree of a running cluster. Of a large folder, only some keys are listed, and the rest are counted. */
 export async function liveTree(
   moment: CountableKeys,
   { prefix, separator, after, limit }: Omit<TreeOptions, 'now'>,

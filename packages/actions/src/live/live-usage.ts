@@ -10,10 +10,7 @@ const VALUES_OF_PART_MIN = 4;
 const SAMPLE_OF_PART_MAX = 1_000;
 /** The maximum total number of sampled keys in memory. With many folders, kinds or namespaces, each gets a smaller sample. */
 const SAMPLED_KEYS_MAX = 200_000;
-/**
- * The maximum number of folders to track. There may be millions, and few values can be read, so only the folders with the most keys are
- * kept.
- */
+/** The maximum number of folders to track. There may be millions, and few values can be read, so only those with the most keys are kept. */
 const FOLDERS_MAX = VALUES_READ_MAX;
 const READS_AT_ONCE = 50;
 

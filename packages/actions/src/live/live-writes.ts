@@ -120,10 +120,7 @@ export class LiveWrites {
     return { outcome: 'done', revision: Number(answer.header.revision), keys: Number(deleted), undo };
   }
 
-  /**
-   * Returns whether the deletion of a prefix can be undone. That requires that the user may see the deleted values, and that the values are
-   * small enough to return.
-   */
+  /** Returns whether the deletion of a prefix can be undone: the user may see the deleted values, and they are small enough to return. */
   async #canUndelete(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
     let bytes = 0;
     for await (const { key, value } of (await this.#etcd.moment(revision)).range(prefixRange(prefix))) {

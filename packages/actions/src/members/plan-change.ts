@@ -61,10 +61,7 @@ const IF_REMOVED = {
   zh: '若上次中断的执行已将其移除，则无需再做什么。',
 };
 
-/**
- * Checks that the membership can be changed.
- * @throws EtcdOpsError unless a quorum is confirmed and the member list is known.
- */
+/** Throws unless the membership can be changed, which needs a confirmed quorum and a known member list. */
 export function requireChangeable(cluster: Assessment): void {
   requireQuorum(cluster, 'MEMBER_CHANGE_REFUSED', { en: 'No member can be changed', zh: '无法变更成员' });
 }
@@ -115,10 +112,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
   return { steps: [...planMajorityLeader(cluster), { kind: 'add-learner', name, peerUrls }], why };
 }
 
-/**
- * Refuses a join while a listed peer URL is wrong, because the new member connects to the others at those URLs.
- * @throws EtcdOpsError MEMBER_CHANGE_REFUSED if the new member could not reach a listed peer URL.
- */
+/** Throws MEMBER_CHANGE_REFUSED while a listed peer URL is wrong, because a new member connects to the others at those URLs. */
 export function requireReachablePeers(cluster: Assessment, peerUrls: readonly string[]): void {
   const wrong = cluster.advice.find(({ problem }) => problem === 'member-address');
   if (wrong !== undefined) {
@@ -242,10 +236,7 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
   };
 }
 
-/**
- * Describes the votes that remain after these members are removed.
- * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when the other members would have no quorum.
- */
+/** Describes the votes that remain after these members are removed. Throws MEMBER_CHANGE_REFUSED if they would be no quorum. */
 export function weighRemoval(cluster: Assessment, members: readonly AssessedMember[]): LocalizedText {
   const names = members.map(memberName);
   const voters = members.filter(({ isLearner }) => !isLearner);

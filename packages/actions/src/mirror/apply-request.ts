@@ -23,10 +23,7 @@ export interface MirrorRequestResult {
   notes: LocalizedText[];
 }
 
-/**
- * Checks that the mirror can carry out a request, without writing anything.
- * @throws EtcdOpsError USAGE when it cannot; MIRROR_PROMOTED.
- */
+/** Checks that the mirror can carry out a request, and throws USAGE or MIRROR_PROMOTED if it cannot. Writes nothing. */
 export async function planMirrorRequest(request: MirrorRequest, context: MirrorContext): Promise<MirrorRequestPlan> {
   const mirror = await loadBegunMirror(context);
   if (request.kind === 'promote') return await planPromotion(request, mirror);

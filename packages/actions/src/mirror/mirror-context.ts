@@ -84,10 +84,7 @@ export async function loadMirror(context: MirrorContext): Promise<LoadedMirror> 
   return { ...context, target, targetRevision: await target.load() };
 }
 
-/**
- * Loads a mirror that must already have a checkpoint.
- * @throws EtcdOpsError USAGE when the target has no such mirror.
- */
+/** Loads a mirror that must already have a checkpoint. Throws USAGE if the target has no such mirror. */
 export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMirror> {
   const mirror = await loadMirror(context);
   if (mirror.target.checkpoint !== undefined) return mirror;
@@ -125,10 +122,7 @@ export async function sourceHead(mirror: LoadedMirror): Promise<SourceHead | und
 
 export type StoredTimeline = Inventory['timelines'][number];
 
-/**
- * Returns the timelines in the source's backups. Returns undefined instead of failing if the backups cannot be read, because they may have
- * been lost together with the source.
- */
+/** Returns the timelines in the source's backups, or undefined if they cannot be read. They may have been lost with the source. */
 export async function storedTimelines({
   source,
   signal,

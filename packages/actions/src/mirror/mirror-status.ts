@@ -3,10 +3,7 @@ import { readCompared, readLeaseRecords, readSignsOfLife, type Checkpoint } from
 import { loadMirror, sourceHead, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorPosition, MirrorStatus } from './mirror-result.ts';
 
-/**
- * Reads the status of a mirror from its target cluster, and measures its lag behind the source. The target holds the mirror's `checkpoint`
- * and its `requests`.
- */
+/** Reads the status of a mirror from the `checkpoint` and `requests` in its target cluster, and measures its lag behind the source. */
 export async function readMirrorStatus(context: MirrorContext): Promise<MirrorStatus> {
   const { keys, name } = context;
   const mirror = await loadMirror(context);

@@ -65,10 +65,7 @@ export async function planSkips(
   return { kind: 'skip', skips, notes };
 }
 
-/**
- * Builds the request to skip one revision. It first checks that the mirror has yet to replay that revision.
- * @throws EtcdOpsError USAGE
- */
+/** Builds the request to skip one revision. Throws USAGE unless the mirror has yet to replay that revision. */
 export function skipOfRevision({ revision, timeline: namedTimeline }: NamedRevision, range: ReplayRange): Skip {
   const { checkpoint, timelines } = range;
   const mirrorTimeline = checkpoint.source.timeline;
@@ -97,10 +94,7 @@ export function skipOfRevision({ revision, timeline: namedTimeline }: NamedRevis
   return skip;
 }
 
-/**
- * Builds the request to skip the deletions below a prefix. It first checks that the mirror will replay changes one by one.
- * @throws EtcdOpsError USAGE
- */
+/** Builds the request to skip the deletions below a prefix. Throws USAGE unless the mirror will replay changes one by one. */
 export function skipOfDeletions(deletionsBelow: string, beforeMs: number, range: ReplayRange): Skip {
   const { checkpoint, live, timelines } = range;
   const mirrorTimeline = checkpoint.source.timeline;
@@ -149,10 +143,7 @@ function notesOfFuture(revisions: readonly NamedRevision[], { live }: ReplayRang
   ];
 }
 
-/**
- * Warns if the target has no mirrored key below the prefix.
- * @throws EtcdOpsError USAGE for a pattern.
- */
+/** Warns if the target has no mirrored key below the prefix. Throws USAGE instead if that prefix looks like a pattern. */
 async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Promise<LocalizedText[]> {
   const { checkpoint } = target;
   const targetPrefix = atTarget(keyBytes(prefix), new KeyMapping(checkpoint!.prefix, checkpoint!.toPrefix));

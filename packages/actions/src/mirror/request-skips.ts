@@ -67,10 +67,7 @@ function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }
   return timeline === source.timeline ? skip.revision > revision : timeline > source.timeline;
 }
 
-/**
- * Checks that a revision can still be skipped.
- * @throws EtcdOpsError if the target already has the revision.
- */
+/** Throws if a revision can no longer be skipped, because the target already has it. */
 export function requireAhead(skip: Skip, checkpoint: Checkpoint): void {
   if (!('revision' in skip) || isAhead(skip, checkpoint)) return;
   throw new EtcdOpsError('USAGE', {

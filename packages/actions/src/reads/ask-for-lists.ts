@@ -33,8 +33,8 @@ export async function askForHistory(
   }
   const { first, pages } = await askRestorers({ read: 'history', answer: historyAnswerSchema }, request, context);
   receiveWarnings(first, context);
-  // `joinEntries` reassembles a value that was too large for one message.
   async function* entries(): AsyncGenerator<NotedEntry, void, undefined> {
+    // `joinEntries` reassembles a value that was too large for one message.
     for await (const one of joinEntries(
       entriesOf(pages, (page) => page.history),
       'value',

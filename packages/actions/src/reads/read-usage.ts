@@ -40,8 +40,9 @@ async function openEarlier(
   if (word.kind === 'latest') return await backups.open(inTimeline);
   const { revision } = word;
   // The measured state's database still has this revision, so no second restore is needed.
-  if (inTimeline.timeline === timeline && compactRevision <= revision && revision <= measured)
+  if (inTimeline.timeline === timeline && compactRevision <= revision && revision <= measured) {
     return moment.at(revision);
+  }
   try {
     return await backups.open({ ...inTimeline, revision });
   } catch (error) {

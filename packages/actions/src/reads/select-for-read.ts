@@ -30,10 +30,7 @@ export function historyOfBackups({ backups, signal, scratchDir, progress }: Loca
   };
 }
 
-/**
- * Resolves a request's selectors to keys. Kubernetes kinds and labels can only be resolved against stored data, which `sources` provide.
- * @throws SelectionError
- */
+/** Resolves a request's selectors to keys. Kubernetes kinds and labels are resolved against the stored data in `sources`. */
 export async function selectForRead(
   request: KeysRequest,
   { sources, labels }: SelectContext,

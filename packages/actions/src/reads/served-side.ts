@@ -90,10 +90,7 @@ export class ServedSide {
     });
   }
 
-  /**
-   * Returns the value to compare for an object that was read from the API server. That is the bytes from the backup if the object is
-   * unchanged, and otherwise its current JSON.
-   */
+  /** Returns the value to compare for a live object: the bytes from the backup if it is unchanged, and otherwise its current JSON. */
   async #valueOf({ key, value, modRevision }: ServedPair, other: Moment): Promise<Uint8Array> {
     const backedUp = await other.get(key);
     if (backedUp === undefined) return value;

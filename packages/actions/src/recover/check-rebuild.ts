@@ -30,10 +30,7 @@ export async function checkRebuild(
   else if (request.timeline !== undefined) throw plan;
 }
 
-/**
- * Checks that the owner is valid, and that the data and state directories can be created.
- * @throws EtcdOpsError USAGE for an unknown owner, or a directory that cannot be written.
- */
+/** Throws USAGE unless the owner is valid, and the data and state directories can be created. */
 export function checkDirectories({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
   if (owner !== undefined) parseOwner(owner);
   // A path with `{name}` is not checked, because each member's directory may already exist even if its parent is not writable.

@@ -43,10 +43,7 @@ export interface DirectoryState extends MemberPaths {
   salvage?: Salvage;
 }
 
-/**
- * The newest backed-up revision, and the auth state in the full snapshot that precedes it. Manifests from earlier etcd-ops releases do not
- * record the auth state.
- */
+/** The newest backed-up revision, and the auth state in the full snapshot before it. Earlier releases did not record the auth state. */
 export interface BackupsEnd {
   revision: number;
   users: { authRevision?: number | undefined; authEnabled?: boolean | undefined };
@@ -70,10 +67,7 @@ export class DirectoryStates implements AsyncDisposable {
   readonly #scratch = new AsyncDisposableStack();
   readonly #comparisons = new Map<DirectoryState, Comparison>();
 
-  /**
-   * @param timeline The number of the timeline to which the data directories belong. Later timelines are ignored. A new timeline begins,
-   * for example, when etcd restarts without its data.
-   */
+  /** @param timeline The timeline to which the data directories belong. Later timelines are ignored. */
   constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
       backups?.kind === 'repository'
@@ -142,10 +136,7 @@ export class DirectoryStates implements AsyncDisposable {
     return (await this.#compare(state)).value === 'yes';
   }
 
-  /**
-   * If the database of a state cannot be trusted, tries to rebuild the state from the raft log without that database. Otherwise returns the
-   * state unchanged.
-   */
+  /** Tries to rebuild a state from the raft log alone if its database cannot be trusted. Otherwise returns the state unchanged. */
   async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
     if (!usesOwnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
     const isDatabaseDistrusted = true;

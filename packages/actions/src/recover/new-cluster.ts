@@ -37,10 +37,7 @@ export function newClusterOf(record: QuorumRecord): NewCluster {
   return { clusterId: clusterIdOf(record), members: parseInitialCluster(initialCluster), startRevision };
 }
 
-/**
- * Returns the connection settings for the new cluster. They include the recorded addresses of its members, because the endpoint that the
- * user gave may be a lost host.
- */
+/** Returns the new cluster's connection settings with its members' recorded addresses, because the given endpoint may be a lost host. */
 function accessTo({ clusterId, members }: NewCluster, { recorded, ...access }: EtcdAccess): EtcdAccess {
   if (recorded === undefined) return access;
   const kept = recorded.members.filter((old) => members.some((member) => sharesPeerUrl(old, member)));
@@ -59,8 +56,8 @@ export async function findNewCluster(
 ): Promise<NewClusterState> {
   const access = accessTo(wanted, given);
   const found = await probeClientUrls(wanted, access, signal);
-  // No client URL responds.
   if (!isEtcdOpsError(found)) return found;
+  // An error means that no client URL responds, so the peer URLs are tried next.
   const state = await probePeerUrls(wanted, access.tls);
   if (state !== 'over') return state;
   // The new cluster may have reached its first quorum just now, so its client URLs are tried again.

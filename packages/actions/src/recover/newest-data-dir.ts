@@ -153,10 +153,7 @@ async function readCandidates(
   return candidates;
 }
 
-/**
- * Returns the state of a data directory, or the reason why it cannot be used. Returns undefined for an empty directory that the user did
- * not specify.
- */
+/** Returns the state of a data directory, or why it cannot be used. Undefined for an empty directory that the user did not specify. */
 async function inspectCandidate(
   dataDir: string,
   isNamed: boolean,
@@ -212,10 +209,7 @@ async function isBackedByMost(
   return votesAhead > 0;
 }
 
-/**
- * Compares two databases up to the highest revision that both have reached. Returns undefined if one of them is compacted beyond that
- * revision.
- */
+/** Compares two databases up to the highest revision that both have reached. Undefined if one of them is compacted beyond that. */
 async function areEqual(one: DirectoryState, other: DirectoryState, signal: AbortSignal): Promise<boolean | undefined> {
   const revision = Math.min(one.info.revision, other.info.revision);
   const compactRevision = Math.max(one.info.compactRevision, other.info.compactRevision);

@@ -250,10 +250,7 @@ function remainingSteps(
   return { steps: [], why: { en: `${name} is healthy`, zh: `${name} 是健康的` } };
 }
 
-/**
- * Returns whether the user has confirmed that this member is stopped. The result is false if the member or its peers indicate that it is
- * running.
- */
+/** Returns whether the user has confirmed that this member is stopped, and neither the member nor its peers indicate that it runs. */
 function isDeclaredStopped(member: AssessedMember, { stopped = [] }: Wanted): boolean {
   const isNamed = stopped.some((word) => findMember([member], word) !== undefined);
   return isNamed && member.state === 'unreachable' && member.status === undefined && member.isConnected !== true;

@@ -243,10 +243,7 @@ function clientUrlsOf(members: readonly MemberSpec[], old: readonly RecordedMemb
   return urls.every((one) => one !== undefined) ? urls.flat() : undefined;
 }
 
-/**
- * Builds the error that asks the user to list the new members. The members that are recorded in the backups may be out of date, so the
- * error only suggests them.
- */
+/** Builds the error that asks the user to list the new members. It only suggests the recorded members, which may be out of date. */
 function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
   const message = {
     en: 'No old member is reachable from this machine, so you must list the members of the new cluster',
@@ -386,10 +383,7 @@ async function planNewest(
   return { ...restore, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/**
- * Plans a restore by the restorer services on the members' hosts. Returns undefined if there is no fleet, or if a host does not run that
- * service.
- */
+/** Plans a restore by the restorers on the members' hosts. Returns undefined if there is no fleet, or if a host has no restorer. */
 async function planOnHosts(
   request: SettledQuorumRequest,
   members: readonly MemberSpec[],
@@ -418,10 +412,7 @@ async function planOnHosts(
   return undefined;
 }
 
-/**
- * Parses the `member=pool` entries of `--pools`.
- * @throws EtcdOpsError USAGE
- */
+/** Parses the `member=pool` entries of `--pools`. */
 function readPools(words: readonly string[]): Map<string, string> {
   return new Map(
     words.map((word): [string, string] => {

@@ -201,10 +201,7 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
   return { record, onHosts: onHostsResult(plan, false, record) };
 }
 
-/**
- * Waits for the restore jobs on the members' hosts, and reports their combined progress.
- * @throws EtcdOpsError the error of the first job that fails; CANCELLED.
- */
+/** Waits for the restore jobs on the members' hosts, and reports their combined progress. Throws the error of the first that fails. */
 async function awaitRestores(
   bus: Bus,
   ids: readonly string[],

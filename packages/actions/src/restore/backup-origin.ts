@@ -22,10 +22,7 @@ export interface BackupOrigin {
   otherMembers?: string;
 }
 
-/**
- * Reads the records in which each active daemon stores its host and the cluster that it backs up. Returns an empty list if the records
- * cannot be read, because a restore does not need them.
- */
+/** Reads the writer records. Returns an empty list if they cannot be read, because a restore does not need them. */
 export async function readBackupWriters(
   store: ObjectStore,
   { cluster, writers = [] }: Inventory,

@@ -13,10 +13,7 @@ export interface ForecastRestore extends Pick<
 
 interface ForecastRestoreOptions {
   isExact?: boolean;
-  /**
-   * If true, the Kubernetes data of an earlier point in time is searched for retired encryption keys, even if the data is very large. The
-   * default is the value of `isExact`.
-   */
+  /** If true, even very large Kubernetes data of a past state is searched for retired encryption keys. The default is `isExact`. */
   isThorough?: boolean | undefined;
   tempDir?: string | undefined;
   /** The members whose data this host would write. Their disks are checked for free space. */

@@ -122,10 +122,7 @@ function memberAt(
   };
 }
 
-/**
- * Returns the directory of a member by replacing `{name}` in the path. If the path has no `{name}` and there are `several` members, returns
- * `<path>-<name>`.
- */
+/** Replaces `{name}` in a path with the member's name. A path without it gets the suffix `-<name>` if there are `several` members. */
 export function expandMemberPath(path: string, name: string, several: boolean): string {
   const file = fileName(name);
   if (path.includes(NAME_PLACEHOLDER)) return path.replaceAll(NAME_PLACEHOLDER, file);

@@ -94,10 +94,7 @@ function validSafeBump(
   return nowMs - plannedAtMs <= BUMP_VALID_MS ? safeBump : planSafeBump(captured, { revision, nowMs });
 }
 
-/**
- * Restores a snapshot file. Unlike a restore from a repository, this has no other backups to fall back on, and need not protect its input
- * from garbage collection.
- */
+/** Restores a snapshot file. It has no other backups to fall back on, and needs no protection from garbage collection. */
 async function restoreFile(
   { store, plan, target }: FileInput,
   { receipt, ...options }: RunOptions,

@@ -28,10 +28,7 @@ export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
   };
 }
 
-/**
- * Polls the repository until the backups include `revision`, and returns where they end. After a timeout, the returned end is below
- * `revision`.
- */
+/** Polls the repository until the backups include `revision`, and returns their end. After a timeout, that end is below `revision`. */
 export async function awaitBackups(
   revision: number,
   request: RollbackRequest,

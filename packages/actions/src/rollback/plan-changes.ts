@@ -133,8 +133,9 @@ async function describeChanges(
   // Unless the request has a TTL for them, find the leases that have ended and whose TTL the backups do not record.
   const guessedLeases = new Set<bigint>();
   for (const lease of new Set(leaseUnknownTtlSeconds === undefined ? steps.map((step) => step.lease) : [])) {
-    if (lease !== 0n && !saved.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0)
+    if (lease !== 0n && !saved.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0) {
       guessedLeases.add(lease);
+    }
   }
   const describeRemoval = (removal: RollbackRemoval): RollbackChange => {
     const { key, object, today, guard, goesWith, isPending } = removal;

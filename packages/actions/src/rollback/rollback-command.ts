@@ -12,10 +12,7 @@ const IRREGULAR: IrregularFlags<RollbackRequest> = {
   waitSeconds: (seconds) => ['--wait', `${seconds}s`],
 };
 
-/**
- * Returns the arguments of the `rollback` command that is equivalent to this request.
- * @param flags The flags with which the command connects to the backups and the cluster.
- */
+/** Returns the `rollback` command that is equivalent to this request. `flags` connect it to the backups and the cluster. */
 export function rollbackCommand(request: RollbackRequest, flags: readonly string[]): string[] {
   const words = (...fields: string[]): string[] => wordsOfFields(request, fields, IRREGULAR);
   return [

@@ -10,10 +10,7 @@ import type { UndoContext } from '../undelete/undo-plan.ts';
 import type { ServedTarget } from './api-server/served-target.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
-/**
- * A rollback request: which keys to roll back, to which point in time, and how. Its schema is `rollbackRequestSchema` in the bus package,
- * without the envelope fields.
- */
+/** A rollback request: which keys, to which point in time, and how. It is the bus's `rollbackRequestSchema` without the envelope. */
 export type RollbackRequest = Omit<RollbackMessage, 'cluster' | 'write' | 'user'>;
 
 /** The context of a rollback that runs in this process, with direct access to the backups and the cluster. */

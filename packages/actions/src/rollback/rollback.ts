@@ -45,10 +45,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   return await workingFor('repair', () => SEQUENCE.plan(request, context));
 }
 
-/**
- * Plans a rollback interactively. With the user's consent, it protects volumes whose disks are about to be deleted, and waits for pending
- * deletions.
- */
+/** Plans a rollback interactively. With the user's consent, it protects volumes at risk of deletion, and waits for pending deletions. */
 export async function prepareRollback(
   request: RollbackRequest,
   context: RollbackContext,

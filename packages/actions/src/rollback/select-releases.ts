@@ -29,7 +29,7 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   const locate = (name: string): ObjectLocation | undefined => locateIn(name, scope.registryPrefixes);
   const isInSelectedNamespace = ({ namespace }: ObjectLocation): boolean =>
     namespace !== undefined && namespaces.includes(namespace);
-  // With --release, the objects in other namespaces are candidates too, except for two numerous kinds that only controllers create.
+  // With --release, the objects in other namespaces are candidates too, except for Pods and EndpointSlices.
   const isCandidate = (object: ObjectLocation | undefined): boolean => {
     if (object === undefined || isVolatile(object)) return false;
     if (isInSelectedNamespace(object) || object.namespace === undefined) return true;

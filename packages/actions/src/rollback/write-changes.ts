@@ -40,10 +40,7 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
   return { ...plan.result, ...(undo === undefined ? {} : { undo }), ...outcome };
 }
 
-/**
- * Returns the selected keys that are visible through an API server. The rollback writes only these keys, so only their current values must
- * be backed up.
- */
+/** Returns the selected keys that an API server shows. The rollback writes only these, so only their current values must be backed up. */
 function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
   return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && served.shows(name) };
 }

@@ -17,10 +17,7 @@ export interface FoundKey {
   value: () => Promise<Uint8Array | undefined>;
 }
 
-/**
- * A function that yields the selected keys. If it reads a history of changes, it yields each key once for every value that the key had,
- * oldest first.
- */
+/** A function that yields the selected keys. From a history, it yields each key once for every value that it had, oldest first. */
 export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
 
 /** The data in which a selection's names, kinds and labels are looked up. Each source is opened on first use; the caller closes it. */

@@ -65,10 +65,7 @@ export async function resolveKinds(
   return [...new Set(resolved)];
 }
 
-/**
- * Adds the custom kinds that are found in the data. Kinds without a CRD, such as those of OpenShift's own API servers, are derived from the
- * keys of their objects.
- */
+/** Adds the custom kinds in the data. A kind without a CRD, as in OpenShift's own API servers, is derived from its objects' keys. */
 async function addKinds(
   known: Map<string, CustomKind>,
   source: KeySource,

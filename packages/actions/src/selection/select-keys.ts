@@ -34,10 +34,7 @@ export function namesObjects({ namespace, kind, objectName, selector }: KeysRequ
   return (namespace ?? kind ?? objectName ?? selector) !== undefined;
 }
 
-/**
- * Returns the keys that a request selects: by key, range or prefix as etcdctl does, or as objects as kubectl does.
- * @throws SelectionError
- */
+/** Returns the keys that a request selects: by key, range or prefix as etcdctl does, or as objects as kubectl does. */
 export async function selectKeys(request: KeysRequest, context: SelectContext): Promise<SelectedKeys> {
   const { key, end, fromKey = false, prefix } = request;
   refuseContradictions(request);
@@ -52,10 +49,7 @@ export async function selectKeys(request: KeysRequest, context: SelectContext): 
   return { ranges: [{ from, to: end === undefined ? keyAfter(from) : keyBytes(end) }] };
 }
 
-/**
- * Returns the objects that a request selects. Kinds and labels are resolved, so that the selection can be tested on the key alone.
- * @throws SelectionError
- */
+/** Returns the objects that a request selects. Kinds and labels are resolved, so that the selection can be tested on the key alone. */
 export async function selectObjectWords(
   request: KeysRequest,
   { sources, labels }: SelectContext,

@@ -72,10 +72,7 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
   return { ...start, settings: Object.fromEntries(settings), sources };
 }
 
-/**
- * Takes the directories, addresses and certificates from the configuration, as far as they apply to this member. Returns the remaining
- * settings.
- */
+/** Takes the directories, addresses and certificates that apply to this member from the configuration. Returns the other settings too. */
 function applyMemberConfig(
   planned: PlannedStart,
   config: ReadonlyMap<string, string> | undefined,

@@ -15,10 +15,7 @@ const FORMS = {
   pod: { en: "the manifest of etcd's static pod", zh: ' etcd 静态 Pod 的清单' },
 };
 
-/**
- * Runs `read` on a `--config` file. If reading fails because the file is etcd's own configuration, a single error explains that, instead of
- * one error for each line.
- */
+/** Runs `read` on a `--config` file. If that fails because the file is etcd's own, one error says so, instead of one for each line. */
 export function withEtcdConfigRefused<Settings>(name: string, text: string, read: () => Settings): Settings {
   try {
     return read();

@@ -1,7 +1,4 @@
-/**
- * How a value is written in etcd's configuration file. A duration is written in nanoseconds. A setting of the type `flag` exists only on
- * the command line.
- */
+/** How a value is written in etcd's configuration file. A duration is in nanoseconds, and a `flag` exists only on the command line. */
 export type SettingType = 'text' | 'path' | 'integer' | 'boolean' | 'duration' | 'list' | 'flag' | 'flag path';
 
 export interface EtcdSetting {
@@ -121,10 +118,7 @@ export function spellSettings(
 const NANOSECONDS: Readonly<Record<string, number>> = { h: 36e11, m: 6e10, s: 1e9, ms: 1e6, us: 1e3, µs: 1e3, ns: 1 };
 const DURATION_PART = /(\d+(?:\.\d*)?|\.\d+)(h|ms|m|s|us|µs|ns)/g;
 
-/**
- * Converts the value of a flag to its form in the configuration file. Returns undefined if etcd would reject the value. Source: Go's
- * strconv and time.
- */
+/** Converts a flag's value to its form in the configuration file. Undefined if etcd would reject it. Source: Go's strconv and time. */
 export function typedValue(type: SettingType, text: string): string | string[] | boolean | bigint | undefined {
   switch (type) {
     case 'integer':

@@ -91,10 +91,7 @@ export function renderUnit(start: MemberStart): string {
   return `${lines.join('\n')}\n`;
 }
 
-/**
- * Escapes a value for a systemd unit. In a unit, `%` begins a specifier, such as `%H` for the hostname (systemd.unit(5)). Environment files
- * have no specifiers.
- */
+/** Escapes a value for a systemd unit, in which `%` begins a specifier such as `%H` (systemd.unit(5)). Environment files have none. */
 function unitValue(text: string): string {
   return oneLine(text).replaceAll('%', '%%');
 }
@@ -145,8 +142,9 @@ function volumesOf(start: MemberStart): { name: string; path: string; type: stri
   let certDirCount = 0;
   for (const file of keyFiles) {
     const directory = file.slice(0, Math.max(1, file.lastIndexOf('/')));
-    if (!directories.has(directory))
+    if (!directories.has(directory)) {
       directories.set(directory, certDirCount++ === 0 ? 'etcd-certs' : `etcd-certs-${certDirCount}`);
+    }
   }
   return [...directories].map(([path, name]) => ({
     name,

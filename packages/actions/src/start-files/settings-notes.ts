@@ -8,7 +8,7 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
   const { learned, file, differing, leftOut, unknown } = sources;
   const noteIfAny = (names: readonly string[], describe: (list: string) => LocalizedText): LocalizedText[] =>
     names.length === 0 ? [] : [describe(names.join(', '))];
-  // Only the command line, which is the plain surface, has the flag --member-config.
+  // The flag --member-config is suggested only on the default surface, which shows command-line flags.
   const remedy =
     say === PLAIN_SURFACE
       ? "Use --member-config to read them from a member's configuration."

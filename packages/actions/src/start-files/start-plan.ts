@@ -45,8 +45,8 @@ export function planStart(
     .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
     .join(',');
   const { learned = {}, assumed: isDefault = { dataDir: false, clientUrls: options.clientUrls === undefined } } = input;
-  // `setByUser` names the values that the member's configuration must not override.
   const certificates = (options.cacert ?? options.cert ?? options.key) !== undefined;
+  // `setByUser` names the values that the member's configuration must not override.
   const setByUser = { dataDir: !isDefault.dataDir, clientUrls: !isDefault.clientUrls, certificates };
   return input.members.map(({ spec, dataDir, walDir }) => {
     const advertiseClientUrls = clientUrls.get(spec.name)!;
@@ -82,10 +82,7 @@ export function planStart(
   });
 }
 
-/**
- * Reads the configuration file that the options specify for a member.
- * @throws UsageError
- */
+/** Reads the configuration file that the options specify for a member. */
 function readConfigOfMember(
   name: string,
   { memberConfig }: Pick<StartOptions, 'memberConfig'>,

@@ -11,10 +11,7 @@ import type { TreeItem, TreePage } from '../schemas/moments.ts';
 
 const SLASH = '/';
 
-/**
- * The key counts of a folder. `keys` counts the keys at the shown revision. The other fields count the keys that were deleted, changed and
- * added since then.
- */
+/** A folder's key counts: `keys` at the shown revision, and how many keys were deleted, changed and added since then. */
 export interface Counts {
   keys: number;
   gone: number;
@@ -128,10 +125,7 @@ function childStart(key: Buffer, prefixLength: number, separator: string): { sta
   return end === -1 ? { start: key, isFolder: false } : { start: key.subarray(0, end + 1), isFolder: true };
 }
 
-/**
- * Finds the folder directly below a prefix that contains the given key, and returns the end of that folder's key range. Returns undefined
- * if the key is directly below the prefix.
- */
+/** Returns the end of the key range of the prefix's subfolder that contains the key. Undefined if the key is in no subfolder. */
 export function endOfFolder(key: Buffer, prefixLength: number, separator = SLASH): Uint8Array | undefined {
   const { start, isFolder } = childStart(key, prefixLength, separator);
   return isFolder ? prefixRange(start).to : undefined;

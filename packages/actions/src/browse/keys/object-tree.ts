@@ -32,10 +32,7 @@ interface Kind extends Counts {
 /** The Kubernetes kinds, indexed by namespace and then by key prefix. Cluster-scoped objects are under the namespace ''. */
 export type ObjectOutline = ReadonlyMap<string, ReadonlyMap<string, Kind>>;
 
-/**
- * Counts the objects of each kind in each namespace in the state `then`. Also counts the deletions, changes and additions between `then`
- * and `now`.
- */
+/** Counts the objects of each kind in each namespace in `then`, and the deletions, changes and additions between `then` and `now`. */
 export async function outlineObjects(
   then: Moment,
   now: Moment | undefined,
@@ -85,10 +82,7 @@ export async function objectTree(
   return { ...page, items: page.items.filter(({ key }) => key !== undefined) };
 }
 
-/**
- * Returns whether a tree node represents a single kind. The objects of one kind can be listed without first counting all objects
- * (`outlineObjects`).
- */
+/** Returns whether a tree node is a single kind, whose objects can be listed without first counting all objects (`outlineObjects`). */
 export function isListOfObjects(node: string): boolean {
   return node !== '' && (JSON.parse(node) as string[]).length > 1;
 }

@@ -13,10 +13,7 @@ interface QuickTreeOptions {
   endOfFolder: (key: Buffer) => Uint8Array | undefined;
 }
 
-/**
- * Returns a page of the key tree quickly. If counting its keys takes too many reads, only one key of each folder is read, and the
- * folders have no counts.
- */
+/** Returns a page of the key tree. If counting takes too many reads, only one key of each folder is read, and folders have no counts. */
 export async function quickTree(
   [then, now]: readonly [Moment, Moment | undefined],
   read: ReadPage,
@@ -44,8 +41,9 @@ export async function quickTree(
         yield entry;
         const folderEnd = endOfFolder(Buffer.from(entry.key));
         if (folderEnd === undefined) continue;
-        if (range.to === undefined || Buffer.compare(folderEnd, range.to) < 0)
+        if (range.to === undefined || Buffer.compare(folderEnd, range.to) < 0) {
           unreadRange = { ...range, from: folderEnd };
+        }
         break;
       }
     }

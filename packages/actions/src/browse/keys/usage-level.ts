@@ -44,8 +44,9 @@ function levelOfFolder(prefix: Buffer): UsageLevel {
     range: prefixRange(prefix),
     isInOrder: true,
     partOf: (key) => {
-      if (lastFolder !== undefined && key.subarray(0, lastFolder.start.length).equals(lastFolder.start))
+      if (lastFolder !== undefined && key.subarray(0, lastFolder.start.length).equals(lastFolder.start)) {
         return lastFolder.part;
+      }
       const child = childOf(key, prefix.length);
       const describe = (): PartName => {
         const { name, node, key: shown } = itemOf(child, prefix.length);
@@ -71,8 +72,9 @@ async function deepestFolder(moment: Pick<Moment, 'keys'>, from: Buffer): Promis
     if (child?.isFolder !== true) return prefix;
     const afterChild = prefixRange(child.start).to;
     // Stop if the folder has anything after its first subfolder.
-    if (afterChild !== undefined && (await firstOf({ from: afterChild, to: folderRange.to })) !== undefined)
+    if (afterChild !== undefined && (await firstOf({ from: afterChild, to: folderRange.to })) !== undefined) {
       return prefix;
+    }
     prefix = child.start;
   }
 }

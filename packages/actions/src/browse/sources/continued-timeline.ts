@@ -24,9 +24,7 @@ export async function continuedTimeline(source: Source, running: RunningKeys): P
   return change === undefined || (await hasChange(running, change)) ? newest.timeline : undefined;
 }
 
-/**
- * Caches the most recent change in each source's backups. The lookup is slow if there are no deltas, because a whole full snapshot is read.
- */
+/** Caches each source's most recent backed-up change. Without deltas, the lookup is slow, because it reads a whole full snapshot. */
 const lastChanges = new WeakMap<Source, { id: string; change: Promise<HistoryEntry | undefined> }>();
 
 async function findLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
@@ -48,10 +46,7 @@ async function readLastChange(source: Source, newest: StateId): Promise<HistoryE
   return undefined;
 }
 
-/**
- * Returns whether etcd has this backed-up change at the same revision. If that cannot be checked, because the revision is compacted or the
- * read is not permitted, the result is true.
- */
+/** Returns whether etcd has this backed-up change at the same revision. Also true if that revision is compacted or may not be read. */
 async function hasChange(running: RunningKeys, { key, revision, put }: HistoryEntry): Promise<boolean> {
   try {
     const found = await running.readAt(key, revision);

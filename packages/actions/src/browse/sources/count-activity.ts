@@ -12,10 +12,7 @@ type DeltaEntry = Timeline['deltas'][number];
  */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
-/**
- * These caches are shared by the whole process. A cache cannot belong to a repository object, because the restorer recreates those objects
- * every minute.
- */
+/** These caches are shared by the whole process, because the restorer recreates its repository objects every minute. */
 const DELTA_COUNTS = new DeltaCounts();
 const READS = new ReadCache();
 
@@ -34,10 +31,7 @@ interface Span {
   beginsMs: number;
 }
 
-/**
- * Builds the console's activity chart from the deltas. The chart shows the puts and deletes in each of `steps` equal time buckets. It also
- * labels the largest deletions (`bursts`).
- */
+/** Builds the console's activity chart: the puts and deletes in `steps` equal time buckets, and the largest deletions (`bursts`). */
 export async function countActivity(
   inventory: Inventory,
   { from, to, steps }: ActivityQuery,

@@ -22,10 +22,7 @@ export interface Retention {
   summary?: Timeline['retention'];
 }
 
-/**
- * Builds the data for the console's time axis from a repository's listing: the restorable revision ranges, the gaps between them, and the
- * full snapshots.
- */
+/** Builds the console's time axis from a repository's listing: the restorable revision ranges, the gaps, and the full snapshots. */
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);
   const newest = ranges.at(-1);

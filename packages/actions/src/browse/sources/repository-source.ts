@@ -70,9 +70,7 @@ const POLL_AGES: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, oth
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
-/**
- * Answers the console's queries from one cluster's backups: the restorable ranges, key histories, and the keyspace at any point in time.
- */
+/** Answers the console's queries from one cluster's backups: restorable ranges, key histories, and the keys at any point in time. */
 export class RepositorySource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[];
@@ -195,10 +193,7 @@ export class RepositorySource implements ClusterSource {
     return await (this.#options.readInventory?.() ?? readInventory(await this.#cachedStore(ages), this.#options.name));
   }
 
-  /**
-   * Runs `read` with the cached listing. If retention has deleted an object since that listing, it retries once with a complete new
-   * listing.
-   */
+  /** Runs `read` with the cached listing. If retention has since deleted an object, it retries once with a complete new listing. */
   async #withInventory<Result>(ages: ListingAges, read: (inventory: Inventory) => Promise<Result>): Promise<Result> {
     try {
       return await read(await this.#inventory(ages));

@@ -42,9 +42,7 @@ const KEPT_MS = 3_600_000;
 /** How long a request waits for the file before it returns the progress. */
 const WRITE_WAIT_MS = 100;
 
-/**
- * Writes past states as standard etcd snapshot files, one at a time, and keeps the newest files for a while so that they can be downloaded.
- */
+/** Writes past states as standard etcd snapshot files, one at a time, and keeps the newest files for a while for download. */
 export class SnapshotFiles implements AsyncDisposable {
   readonly #cache: MomentCacheOptions;
   readonly #cancel = new AbortController();

@@ -24,10 +24,7 @@ import { compareFiles } from './write-files.ts';
 
 type Repository = Extract<RestoreBackups, { kind: 'repository' }>;
 
-/**
- * How many backed-up versions of a host's files to try. A version can be incomplete, because a static pod manifest may have been moved
- * elsewhere at the time of that backup.
- */
+/** How many versions of a host's files to try. One can be incomplete, if a static pod manifest was moved away during that backup. */
 const VERSIONS_MAX = 10;
 /** This script prints whether the kubelet's unit is installed, and the host's own IPv4 addresses. */
 const INSPECT = `part host kubelet; systemctl show -p LoadState kubelet 2>/dev/null || :
@@ -61,8 +58,8 @@ export class BlankHosts {
     examination: Examination,
   ): Promise<{ host: MemberHost } | { blank: HostShell; why?: LocalizedText }> {
     const backups = this.#backups;
-    // Files are restored only from an etcd-ops repository, and not to a host that the user has left out with --stopped.
     const { signal } = this.#context;
+    // Files are restored only from an etcd-ops repository, and not to a host that the user has left out with --stopped.
     if (isEtcdOpsError(backups) || backups.kind !== 'repository' || this.#request.stopped?.includes(hostname)) {
       return { blank: shell };
     }
@@ -139,10 +136,7 @@ export class BlankHosts {
   }
 }
 
-/**
- * Sorts the versions of a host's files in the order in which to try them: the version in use at the cutoff time, then older versions, then
- * newer versions.
- */
+/** Sorts the versions of a host's files in the order to try: the one in use at the cutoff time, then older ones, then newer ones. */
 export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>(
   entries: readonly Entry[],
   cutoffMs: number,

@@ -76,10 +76,7 @@ function flagIn(words: readonly string[]): string | undefined {
   return flagsOfWords(words.slice(1)).get(FLAG) || undefined;
 }
 
-/**
- * Returns the path of the EncryptionConfiguration if all API servers agree on it. API servers with different files may serve different
- * clusters.
- */
+/** Returns the EncryptionConfiguration's path if all API servers agree on it. With different files, they may serve different clusters. */
 function agreedPath(paths: readonly (string | undefined)[]): string | undefined {
   return new Set(paths).size === 1 ? paths[0] : undefined;
 }

@@ -25,9 +25,7 @@ export interface HostFacts {
   isKubeletRunning: boolean;
 }
 
-/**
- * The settings of a member, with etcd's defaults filled in. Paths are host paths. A path is absent if it exists only inside a container.
- */
+/** The settings of a member, with etcd's defaults filled in. Paths are host paths, and are absent if they exist only in a container. */
 export interface HostEtcd {
   service: HostService;
   flags: ReadonlyMap<string, string>;

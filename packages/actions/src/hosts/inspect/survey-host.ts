@@ -1,10 +1,7 @@
 import { posix } from 'node:path';
 import { runScript, type HostShell, type ScriptOptions } from '../host-shell.ts';
 
-/**
- * The suffix of the directory to which the manifests of stopped pods are moved. That directory is a sibling of the kubelet's manifest
- * directory.
- */
+/** The suffix of the directory next to the kubelet's manifest directory, to which the manifests of stopped pods are moved. */
 export const PARKED = '.stopped-by-etcd-ops';
 
 /**
@@ -62,10 +59,7 @@ done 2>/dev/null`;
 /** The labelled sections of a script's output. `parts('host').get('name')` is what the script printed after `part host name`. */
 export type Parts = (kind: string) => ReadonlyMap<string, string>;
 
-/**
- * Runs a script that labels its output with `part` and `text`, and returns the sections. Anything that the login prints before the first
- * section is ignored.
- */
+/** Runs a script that labels its output with `part` and `text`, and returns the sections. Output before the first one is ignored. */
 export async function fetchParts(shell: HostShell, script: string, options: ScriptOptions): Promise<Parts> {
   const fields = (await runScript(shell, PART_FUNCTIONS + script, options)).split('\0');
   const kinds = new Map<string, Map<string, string>>();

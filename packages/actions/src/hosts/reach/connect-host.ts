@@ -8,10 +8,7 @@ import { Sudo, type AskSudoPassword } from './sudo.ts';
 
 type Connection = HostShell & AsyncDisposable;
 
-/**
- * Opens a root shell on a host. If the login fails, it is retried with the user, port and key that ~/.ssh/config gives for `template`,
- * which is another SSH destination.
- */
+/** Opens a root shell on a host. A failed login is retried with the user, port and key that ~/.ssh/config has for the host `template`. */
 export type Connect = (destination: string, signal: AbortSignal, template?: string) => Promise<Connection>;
 
 /** The options of every ssh call. The timeouts detect a dead host, because a host that loses power does not close its connections. */

@@ -13,10 +13,7 @@ export interface NamedHost {
 const URI = /^(ssh:\/\/(?:\w[\w.@-]*@)?)(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?$/i;
 const PLAIN = /^(\w[\w.@-]*@|)(\w[\w.-]*|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i;
 
-/**
- * Parses an entry of `--ssh`, such as `admin@cp1:2222` or `m2=admin@cp2`.
- * @throws EtcdOpsError USAGE
- */
+/** Parses an entry of `--ssh`, such as `admin@cp1:2222` or `m2=admin@cp2`. */
 export function parseNamedHost(word: string): NamedHost {
   const equalsAt = word.lastIndexOf('=');
   const typed = word.slice(equalsAt + 1).trim();
@@ -57,12 +54,10 @@ export function hostOfUrl(url: string): string {
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
   const [, userPart = '', host, port = ''] = partsOf(first.destination) ?? [];
   const hosts = [...(host === first.name || peerUrls.length === 0 ? [name] : []), ...peerUrls.map(hostOfUrl)];
-  return (
-    [...new Set(hosts)]
-      // In a URI, an IPv6 address needs brackets.
-      .map((one) => `${userPart}${userPart.startsWith('ssh:') && one.includes(':') ? `[${one}]` : one}${port}`)
-      .filter((one) => partsOf(one) !== null)
-  );
+  // In a URI, an IPv6 address needs brackets.
+  return [...new Set(hosts)]
+    .map((one) => `${userPart}${userPart.startsWith('ssh:') && one.includes(':') ? `[${one}]` : one}${port}`)
+    .filter((one) => partsOf(one) !== null);
 }
 
 /** Splits a destination into three groups: everything before the host (`ssh://user@`), the host, and `:port`. */

@@ -7,10 +7,7 @@ import type { PeerAnswer } from '@etcd-ops/health/members';
 import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
 import { hostOfUrl } from './destinations.ts';
 
-/**
- * A URL that is opened through the shell of a remote host. This reaches, for example, an etcd that listens only on that host's loopback
- * address.
- */
+/** A URL that is opened through the shell of a remote host, for example to reach an etcd that listens only on loopback there. */
 export interface Port {
   shell: HostShell;
   url: string;

@@ -44,10 +44,7 @@ export interface InPlacePlan {
   restore: PlannedRestore;
   old: StoppedMember;
   directories: MemberPlan;
-  /**
-   * The member and cluster IDs to keep. This is absent if neither the old data nor the backups identify the member, and the IDs are then
-   * derived from the flags.
-   */
+  /** The member and cluster IDs to keep. Absent if neither the old data nor the backups have them. They then follow from the flags. */
   membership: Membership | undefined;
 }
 

@@ -6,10 +6,7 @@ import { asideName, CONTENT, FILLED, type InPlace, stagedName } from './folder-n
 
 /** The entries that etcd keeps in a data directory. `member_id` is written by the scripts of Bitnami's image. */
 const DATA_ENTRIES = /^(?:member|member_id)$/;
-/**
- * The name of a file that the preStop hook of Bitnami's image writes next to the data directory. If the file exists, the image empties the
- * data directory at the next start.
- */
+/** A file that the preStop hook of Bitnami's image writes next to the data directory. It makes the next start empty that directory. */
 const REMOVAL_LOG = 'member_removal.log';
 /** Matches WAL segments, and the temporary files and backups that etcd creates next to them. */
 const WAL_FILES = /\.(?:wal|tmp|broken)$/;

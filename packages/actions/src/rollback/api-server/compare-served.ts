@@ -52,7 +52,7 @@ export function compareServed(
 
 /** Compares two versions of a volume or claim. Only labels, annotations and owners are rolled back, because the spec describes a disk. */
 function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolean): ServedComparison {
-  // `former` is the original reclaim policy of a volume that etcd-ops has set to Retain since the backup.
+  // `formerPolicy` is the original reclaim policy of a volume that etcd-ops has set to Retain since the backup.
   const formerPolicy = formerPolicyOf(old) === undefined ? formerPolicyOf(current) : undefined;
   // Compare the volume as it would be without that protection, with its original policy put back.
   const unprotected =

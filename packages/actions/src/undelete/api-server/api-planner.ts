@@ -356,8 +356,9 @@ class ApiPlanner {
     if (volume === undefined && restoredVolume?.location !== undefined) {
       return decideData(restoredVolume.ending === 'erased' ? 'gone' : 'unknown');
     }
-    if (volume === undefined || factsOf(volume).isBeingDeleted)
+    if (volume === undefined || factsOf(volume).isBeingDeleted) {
       return decideData((await this.#isCopy()) ? 'empty' : 'gone');
+    }
     const boundClaim = objectIn(fieldAt(volume, 'spec', 'claimRef'));
     // A released volume still refers to the deleted claim. A free one is bound to no uid, and is reserved for no other claim.
     const isReleased = boundClaim['uid'] === oldUidOf(claim);
@@ -369,10 +370,7 @@ class ApiPlanner {
     return isReleased ? volume : undefined;
   }
 
-  /**
-   * Looks up those owners of the restored objects that are not being restored themselves. If the cluster has an object with an owner's kind
-   * and name, that object is used as the owner.
-   */
+  /** Looks up the owners that are not being restored themselves. A live object with an owner's kind and name takes its place. */
   async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
     const restoredUids = new Set(wanted.map(oldUidOf));
     const others = new Map(

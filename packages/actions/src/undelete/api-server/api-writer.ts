@@ -294,10 +294,7 @@ function falseForConflict(error: unknown): false {
   return false;
 }
 
-/**
- * Returns the annotations that Kubernetes controllers write for their own use. Without them, Kubernetes would treat a bound claim as a new
- * claim.
- */
+/** Returns the annotations that controllers write for their own use. Without them, Kubernetes would treat a bound claim as new. */
 function annotationsOfControllers(object: JsonObject): JsonObject {
   const annotationsOf = (one: JsonObject): JsonObject => objectIn(fieldAt(one, 'metadata', 'annotations'));
   // Cleaning removes the controllers' annotations, so these are the ones that users have written.

@@ -86,10 +86,7 @@ export class ServedCluster {
     return new ServedCluster(this.api, this.root, this.#discovery, { isStrict: true });
   }
 
-  /**
-   * Returns whether the existence of this key can be checked through the API server. It is false for a key that is not a Kubernetes object,
-   * and for a key whose read was rejected.
-   */
+  /** Returns whether the API server can show if this key exists. False for a key that is not an object, or whose read was rejected. */
   shows(name: string): boolean {
     return this.isObject(name) && ![...this.#refusals.keys()].some((refusedKey) => covers(refusedKey, name));
   }
@@ -134,14 +131,11 @@ export class ServedCluster {
     return readRefused(refusal);
   }
 
-  /**
-   * Yields the objects in the order of their keys.
-   * @param revision The revision to read, or 0 for the current revision.
-   */
+  /** Yields the objects in the order of their keys. The `revision` 0 means the current revision. */
   async *range({ from, to }: KeyRange, revision = 0): AsyncGenerator<ServedPair, void, undefined> {
     const [first = '', end] = [from, to].map((key) => key && Buffer.from(key).toString('latin1'));
-    // The kinds are sorted by prefix, so sorting within each kind gives the order of the keys.
     const overlaps = (prefix: string): boolean => first < endOf(prefix) && (end === undefined || prefix < end);
+    // The kinds are sorted by prefix, so sorting within each kind gives the order of the keys.
     for (const kind of this.#discovery.kinds.filter(({ kindPrefix }) => overlaps(kindPrefix))) {
       const listings = await this.#listKind(kind, onlyNamespace(kind, first, end), revision);
       const found = listings
@@ -151,10 +145,7 @@ export class ServedCluster {
     }
   }
 
-  /**
-   * @param revision The revision to read, or 0 for the current revision.
-   * @throws EtcdOpsError ETCD_COMPACTED
-   */
+  /** Reads one object. The `revision` 0 means the current revision. Throws ETCD_COMPACTED for a compacted one. */
   async get(key: Uint8Array, revision = 0): Promise<ServedPair | undefined> {
     const name = Buffer.from(key).toString('latin1');
     const location = locateObject(name, this.root);
@@ -209,10 +200,7 @@ export class ServedCluster {
     };
   }
 
-  /**
-   * Presents the live objects through the interface of a backed-up state (`Moment`).
-   * @param valueOf Can replace the value of an object.
-   */
+  /** Presents the live objects through the interface of a backed-up state (`Moment`). `valueOf` can replace an object's value. */
   moment(revision: number, valueOf = async ({ value }: ServedPair): Promise<Uint8Array> => value): Moment {
     const range = (keys: KeyRange = {}) => this.range(keys);
     const unused = (): never => {
