@@ -162,7 +162,7 @@ function renderCluster(cluster: NonNullable<ServerOptions['cluster']>): string[]
       ? []
       : [`  authorization { user: "${ROUTES_OWNER}", password: ${JSON.stringify(password)} }`]),
     '  routes: [',
-    ...routes.map((route) => `    ${JSON.stringify(route.replace('://', `://${signIn}`))}`),
+    ...routes.map((route) => `    ${JSON.stringify(route.replace('://', `://${userInfo}`))}`),
     '  ]',
     '  # For nats-server 2.10 and newer (2.9 does not support it): without it, nodes that start at the same moment may never connect to each other.',
     hasPool ? `  ${WITHOUT_ROUTE_POOL}` : '  pool_size: -1',
