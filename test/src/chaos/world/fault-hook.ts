@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fsp, { type FileHandle } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
+import { basename } from 'node:path';
 import type { ProcessFaults } from './process-faults.ts';
 
 /**
@@ -77,6 +78,12 @@ async function patchDisk(): Promise<void> {
       return await real(...args);
     };
   }
+  // The kernel dates a file by the real clock. The date of this one is compared with the shifted clock (`readChangeAgeMs`).
+  const realRename = fsp.rename;
+  fsp.rename = async (from, to) => {
+    if (basename(String(to)) === 'nats.json') await fsp.utimes(from, new Date(), new Date());
+    await realRename(from, to);
+  };
   syncBuiltinESMExports();
 }
 
