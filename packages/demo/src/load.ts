@@ -145,8 +145,9 @@ export class Load {
     this.totals.leases++;
     // Only leases that outlive the demo are used for later puts: etcd refuses a put with an expired lease.
     if (ttlSeconds > 60) this.#leases.push(lease);
-    for (let index = 0; index < keyCount; index++)
+    for (let index = 0; index < keyCount; index++) {
       await this.#put(`/sessions/${lease}/${index}`, this.#randomValue(50), lease);
+    }
   }
 
   async #put(key: string | Buffer, value: Buffer, lease?: string): Promise<void> {

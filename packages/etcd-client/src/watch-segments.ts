@@ -179,8 +179,9 @@ export class SegmentedWatch {
     // etcd refuses a watch with a response that is both `created` and `canceled`. A compacted revision is reported in order instead.
     if (created && canceled && compactRevision === 0) return this.#endRefused(cancelReason);
     if (created && this.#unconfirmedIds.delete(watchId)) {
-      if (!this.#hasFirstConfirmation)
+      if (!this.#hasFirstConfirmation) {
         this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
+      }
       this.#hasFirstConfirmation = true;
     } else if (!canceled && eventCount === 0 && !fragment) {
       this.#options.sink.progress(revision);

@@ -27,8 +27,9 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   if (store !== undefined) {
     const { bucket, server } = store;
     // An outage affects the whole server. Any other error, such as a denied access, is grouped by its bucket and its code.
-    if (isStoreOutageCode(errorCode))
+    if (isStoreOutageCode(errorCode)) {
       return { key: `store/${server ?? bucket}`, isOneCause: true, store: server ?? bucket };
+    }
     const name = server === undefined ? bucket : `${bucket} (${server})`;
     return { key: `store/${name}/${errorCode}`, isOneCause: true, store: name };
   }

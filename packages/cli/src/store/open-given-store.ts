@@ -17,8 +17,9 @@ export async function openGivenStore(
   spec: StoreSpec,
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<OpenedStore> {
-  if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS)
+  if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) {
     throw futureTimeError(new Date(asOfMs).toISOString());
+  }
   // Outside a terminal, show no progress if the command has no --progress flag, because the user could not turn it off. With JSON output,
   // progress is also off by default, because a script may parse both output streams as JSON.
   const isOffByDefault = progress === undefined || (progress === 'auto' && output === 'json');

@@ -150,8 +150,9 @@ function beganEmpty(begun: TimelineInventory, { timelines }: Inventory): boolean
   }
   // A short shared history is no evidence of a restore, because a client that fills an empty etcd may repeat the first writes of the old
   // history.
-  if (origin !== undefined)
+  if (origin !== undefined) {
     return origin.timeline === ended.timeline && 2 * startRevision + START_ENTRIES_MAX < endRevision;
+  }
   // Without the decryption key, the shared history can be determined reliably only for a snapshot that was never compacted.
   return wasOriginSearched || compactRevision === -1 || 2 * startRevision < endRevision;
 }

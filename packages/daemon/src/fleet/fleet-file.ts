@@ -145,8 +145,9 @@ class FleetReader {
   read({ mayBeEmpty = false } = {}): Fleet {
     const schema = mayBeEmpty ? emptyFleetFileSchema : fleetFileSchema;
     const { value, faults } = coerceSettings(schema, withoutExtensions(this.#plainValue()));
-    for (const { path, message } of faults)
+    for (const { path, message } of faults) {
       this.#add(path, withPath(path.map(String).join('.'), message), DEFAULT_REMEDY);
+    }
     const parsed = schema.safeParse(value);
     // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.
     if (!parsed.success) this.#addIssues(parsed.error.issues, []);

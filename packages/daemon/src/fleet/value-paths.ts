@@ -22,8 +22,9 @@ export function valueAt(value: unknown, path: Path): unknown {
 /** Returns a copy of `value` in which the value at an existing path is replaced. */
 export function withValueAt(value: unknown, [key, ...rest]: Path, replacement: unknown): unknown {
   if (key === undefined) return replacement;
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return value.map((one, index) => (index === key ? withValueAt(one, rest, replacement) : one));
+  }
   const fields = value as Record<PropertyKey, unknown>;
   return { ...fields, [key]: withValueAt(fields[key], rest, replacement) };
 }

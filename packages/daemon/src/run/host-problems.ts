@@ -91,8 +91,9 @@ export class HostProblems {
       problems.push(...(await this.#compareRecipients()), ...(await readHostFilesProblems(this.#options.stateDir)));
     }
     for (const { id } of problems) this.#seenMs.set(id, monotonicMs(clock));
-    for (const [id, seenMs] of this.#seenMs)
+    for (const [id, seenMs] of this.#seenMs) {
       if (monotonicMs(clock) - seenMs > KEEP_REPORTING_MS) this.#seenMs.delete(id);
+    }
     const recovery = await readHostRecovery(cluster.name, clock.now());
     // `withRecovery` keeps the order of the problems and may append one, so the index leads back to each problem's finding.
     const explained = withRecovery(

@@ -161,8 +161,9 @@ export class MirrorTarget {
       if (outcome === 'conflict') {
         // Check whether an earlier attempt of this transaction was applied, and only its response was lost.
         const [found] = await this.#keys.read([key]);
-        if (found === undefined || found.modRevision === previousRevision || !found.value.equals(value))
+        if (found === undefined || found.modRevision === previousRevision || !found.value.equals(value)) {
           return 'changed';
+        }
         writtenRevision = found.modRevision;
       }
       this.#checkpoint = checkpoint;

@@ -125,8 +125,9 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
       zh: `${voters.length} 个投票成员中有 ${outOfQuorum} 个已停止或没有 leader`,
     });
   }
-  if (accessFailure !== undefined)
+  if (accessFailure !== undefined) {
     return unknown({ en: accessFailure.message, zh: `访问被拒绝（${accessFailure.message}）` });
+  }
   const wordOf = memberWords(members);
   const words = mayBeInQuorum.map(({ id }) => wordOf(id));
   return words.length === 0

@@ -94,8 +94,9 @@ export function invalidKubeconfig(
 export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined): KubeContext {
   const config = parseOrThrow(file, fileSchema, file.content ?? {}, []);
   const name = wanted ?? config['current-context'];
-  if (name === undefined || !config.contexts.some((one) => one.name === name))
+  if (name === undefined || !config.contexts.some((one) => one.name === name)) {
     throw noContext(file, name, config.contexts);
+  }
   const readEntry = <Schema extends z.ZodType>(
     kind: 'context' | 'cluster' | 'user',
     named: string | undefined,

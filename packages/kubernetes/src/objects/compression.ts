@@ -51,8 +51,9 @@ export function withoutCompression(value: Uint8Array): Buffer {
 /** Decompresses the body of a compressed value. The body is the uncompressed length as an unpadded varint, followed by raw DEFLATE data. */
 function inflate(body: Buffer): Buffer | LocalizedText {
   const varintLastAt = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
-  if (varintLastAt === -1 || body[varintLastAt] === 0)
+  if (varintLastAt === -1 || body[varintLastAt] === 0) {
     return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
+  }
   // A varint has seven bits per byte, lowest first.
   const length = body.subarray(0, varintLastAt + 1).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
   if (length > INFLATED_BYTES_MAX) {

@@ -74,8 +74,9 @@ function filterStep(filter: string): JsonPath {
         rightValue === null ||
         typeof leftValue !== typeof rightValue ||
         rightValue === undefined
-      )
+      ) {
         return false;
+      }
       // Equal values satisfy `==`, `<=` and `>=`.
       if (leftValue === rightValue) return operator !== '!=' && operator.endsWith('=');
       return operator === '!=' || operator.startsWith(leftValue < rightValue ? '<' : '>');

@@ -33,8 +33,9 @@ export function decideDeltas(
     const remove = (code: RetentionCode, reason: string) => ({ remove: true, code, reason });
     if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
     const neededRange = neededRanges.find(({ set }) => set.meets(delta));
-    if (neededRange !== undefined)
+    if (neededRange !== undefined) {
       return keep(neededRange.code === 'rule' ? 'needed' : neededRange.code, whyNeeded(neededRange));
+    }
     if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
     // Keep a delta that is newer than the newest full snapshot, unless the cluster has since moved on to a new timeline. Keep it even if
     // revisions before it are missing, because those may still be uploaded, or a new snapshot may follow.

@@ -42,9 +42,9 @@ export function mirroredWrites(data: Buffer): number {
 
 /** Decodes an etcdserverpb.Request by its field numbers. Returns undefined if the method is not a write. */
 function requestOf(fields: readonly ProtoField[]): V2Request | undefined {
-  const find = (fieldNumber: fieldNumber): bigint | Buffer | undefined =>
+  const find = (fieldNumber: number): bigint | Buffer | undefined =>
     fields.find(({ field }) => field === fieldNumber)?.value;
-  const text = (fieldNumber: fieldNumber): string => {
+  const text = (fieldNumber: number): string => {
     const value = find(fieldNumber);
     return value === undefined || typeof value === 'bigint' ? '' : value.toString('utf8');
   };

@@ -90,8 +90,9 @@ async function readMarks(
         );
         const endMs = version.endedAtMs ?? markVersions[at + 1]?.createdAtMs ?? Infinity;
         const mark = { fromMs: version.createdAtMs, untilMs: endMs + MARK_LINGERS_MS };
-        for (const relativeKey of record?.keys ?? [])
+        for (const relativeKey of record?.keys ?? []) {
           marks.set(prefix + relativeKey, [...(marks.get(prefix + relativeKey) ?? []), mark]);
+        }
       }),
     );
   await fetchAll(jobs, (job) => job(), { readsAhead: READS_PARALLEL, signal });

@@ -70,8 +70,9 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
         region_id: defaultRegion,
       } = profile;
       const securityToken = profile.mode === 'StsToken' ? token : undefined;
-      if (accessKeyId === '' || accessKeySecret === '')
+      if (accessKeyId === '' || accessKeySecret === '') {
         throw credentialsError(name, 'the profile contains no access key');
+      }
       return withoutEmpty({ accessKeyId, accessKeySecret, securityToken, defaultRegion });
     },
   };

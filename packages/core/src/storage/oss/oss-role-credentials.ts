@@ -53,8 +53,9 @@ export function ecsRoleSource({
         if (role === undefined) return undefined;
         throw unreachable(name, 'the metadata service does not respond', error);
       }
-      if (token === undefined && hardenedOnly)
+      if (token === undefined && hardenedOnly) {
         throw credentialsError(name, 'the metadata service returned no session token');
+      }
       const headers: Record<string, string> = token === undefined ? {} : { 'X-aliyun-ecs-metadata-token': token };
       const fetchText = async (url: string): Promise<string | undefined> => {
         const answer = await request(url, { headers });
