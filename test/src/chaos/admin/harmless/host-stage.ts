@@ -97,10 +97,10 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
 
 function truthsOfHosts(hosts: readonly Host[], members: number): Truth[] {
   const isSkewed = hosts.some(({ clockOffsetMs }) => Math.abs(clockOffsetMs) >= SKEW_MS_MAX - 2_000);
-  // A handover is the normal work of a standby, so it is no problem until it is late.
-  const isHandedOver =
-    hosts.some(({ role }) => role === 'standby') &&
-    hosts.some(({ releasedMs }) => Date.now() - releasedMs < HANDOVER_MS);
+  // A handover is the normal work of a standby, so it is no problem until it is late. A host does not hand over to itself.
+  const isHandedOver = hosts
+    .filter(({ releasedMs }) => Date.now() - releasedMs < HANDOVER_MS)
+    .some((released) => hosts.some((other) => other !== released && other.role === 'standby'));
   return [
     ...(isHandedOver || hosts.some(({ role }) => role === 'active') ? [] : [{ ids: ['no-daemon'] }]),
     ...hosts.filter(({ role }) => role === 'paused').map(({ name }) => ({ ids: ['no-daemon'], machine: name })),
