@@ -40,7 +40,7 @@ export async function performStep(
   const { signal, onProgress } = session.context;
   const client = session.reader.clientOf(chooseRecipient(step, cluster));
   const startedMs = performance.now();
-  // Phase 1: send the change, and retry the refusals that are temporary. Each distinct refusal is reported once.
+  // Phase 1: send the change, and retry the refusals that are temporary. A refusal is not reported twice in a row.
   for (let reportedMessage = ''; ; await pause(PAUSE_MS, signal)) {
     try {
       await perform(step, client, signal);

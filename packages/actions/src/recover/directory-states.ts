@@ -136,7 +136,7 @@ export class DirectoryStates implements AsyncDisposable {
     return (await this.#compare(state)).value === 'yes';
   }
 
-  /** Tries to rebuild a state from the raft log alone if its database cannot be trusted. Otherwise returns the state unchanged. */
+  /** Tries to rebuild a state from the raft log and the backups if its database cannot be trusted. Otherwise returns it unchanged. */
   async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
     if (!usesOwnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
     const isDatabaseDistrusted = true;

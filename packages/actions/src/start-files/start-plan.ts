@@ -82,7 +82,7 @@ export function planStart(
   });
 }
 
-/** Reads the configuration file that the options specify for a member. */
+/** Reads the configuration file that the options specify for a member. Throws UsageError if the file cannot be used. */
 function readConfigOfMember(
   name: string,
   { memberConfig }: Pick<StartOptions, 'memberConfig'>,

@@ -99,7 +99,7 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
     applyQuorumRecovery(plan, {
       ...context,
       onRestoreProgress,
-      // This is called once the data directories exist. `finished` is the saved result if an earlier run had already created them.
+      // This is called once the data directories exist. `finished` is the saved result of an interrupted restore that this run completed.
       async onMade({ onHosts, report, finished }) {
         line.clear();
         const startFiles = starts.length === 0 ? [] : await writeFiles(starts, fileFlags);

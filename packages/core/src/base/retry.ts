@@ -56,7 +56,7 @@ export async function retry<Result>(
   const startedMs = monotonicMs(clock);
   let firstFailureMs: number | undefined;
   let lastFailure: unknown;
-  // A timeout reports the failure that caused it, if there is one. Any other abort is a cancellation.
+  // After a timeout, report the last failure before it, or else that of the interrupted attempt. Any other abort is a cancellation.
   const abortError = (attemptError?: unknown): unknown =>
     (isTimedOut(signal) ? (lastFailure ?? attemptError) : undefined) ?? cancelled(attemptError ?? signal?.reason);
   for (let attemptNumber = 1; ; attemptNumber++) {

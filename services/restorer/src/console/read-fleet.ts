@@ -40,7 +40,7 @@ import type { RepositoryReadings } from './repository-readings.ts';
 
 /** How long the list of cluster reports is cached, so that all its pages are consistent and several gateways can share it. */
 const LISTING_TTL_MS = 2_000;
-/** How long the list of running services is cached. A report never waits for a new list, because detecting a missing one takes a second. */
+/** How long the list of running services is cached. A report never waits for a new list: detecting a missing service takes a second. */
 const SERVICES_FRESH_MS = 5_000;
 /** How long the list of running services stays in reports if it cannot be refreshed. */
 const SERVICES_USABLE_MS = 30_000;

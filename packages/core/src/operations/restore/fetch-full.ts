@@ -64,7 +64,7 @@ export interface FetchedFull {
   /**
    * How the file was created:
    * - `cloned`: the file system shares the blocks with the snapshot.
-   * - `copyInChunks`: it was copied from a local file.
+   * - `copied`: it was copied from a local file.
    * - `layered`: it is an overlay, and the pages stay in the snapshot.
    * - `streamed`: it was read through the store, decrypted and decompressed.
    */
@@ -151,7 +151,7 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   let bytes = 0;
   const needsNoCopy = cloned || isLayered;
   if (!needsNoCopy) SpaceGuard.around(path)?.expect(size);
-  // A large file that needs only CRCs is copied on worker threads.
+  // A large file that needs only CRCs is copied on worker threads, unless I/O is throttled.
   if (!needsNoCopy && isCopiedByRuns(check, size)) {
     await using target = await open(path, 'wx', 0o600);
     bytes = await copyByRuns(source, target, check.runs, { ...options, bytes: size });

@@ -46,7 +46,7 @@ interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
 /** How long a request is retried by default. Then a command reports the store as unreachable, and a daemon retries the whole task. */
 const RETRY_DEADLINE_MS_DEFAULT = 30_000;
 
-/** Wraps a bucket as an ObjectStore, with limits and retries. A request that waits for a retry does not count against the limit. */
+/** Wraps a bucket as an ObjectStore, with limits and retries. The concurrency limit does not count a request that waits for a retry. */
 export function remoteStoreOf(
   bucket: RemoteBucket,
   spec: RemoteStoreSpec,
