@@ -111,7 +111,9 @@ export function deadSubject(kind: TaskKind | 'unreadable', cluster: string): str
   return `etcdops.dead.${kind}.${clusterToken(cluster)}`;
 }
 
-/** Returns the subject of task results. `undelete` and `rollback` are not tasks, but their results are recorded in the same way. */
+/**
+ * Returns the subject of task results. `undelete` and `rollback` are not queued as tasks, but their results are recorded in the same way.
+ */
 export function doneSubject(kind: TaskKind | 'undelete' | 'rollback', cluster: string): string {
   return `etcdops.done.${kind}.${clusterToken(cluster)}`;
 }

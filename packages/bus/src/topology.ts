@@ -307,7 +307,7 @@ async function compareOrAdjust(
   const changes: Partial<StreamUpdateConfig> = {};
   for (const field of ADJUSTABLE) {
     if (isNewer && !userSettings.includes(field)) continue;
-    // Do not lower the limit of an event stream below its current size, because NATS would drop the oldest events to meet it.
+    // Do not lower the size limit of an event stream below its current size, because NATS would drop the oldest events to meet it.
     if (field === 'max_bytes' && isEventsStream(wanted.name) && state.bytes > wanted.max_bytes!) continue;
     // The server omits a setting whose value is false.
     if (wanted[field] !== undefined && wanted[field] !== (current[field] ?? false)) {

@@ -48,7 +48,8 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const narrowed: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
-  // These snapshots may not reach the newest revision. `allowOlder` lets the plan succeed anyway, so that `noHistory` is thrown below.
+  // Without the full snapshots that have too little history, the backups may not reach the newest revision. `allowOlder` lets the plan
+  // succeed anyway, so that `noHistory` is thrown below.
   const plan = await planRestoreFrom(store, narrowed, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);

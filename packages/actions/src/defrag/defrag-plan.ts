@@ -12,7 +12,9 @@ export interface DefragLimits {
   skipsUnmeasurableDisks?: boolean;
 }
 
-/** A member over its quota is defragmented only if that frees this many bytes. Otherwise the NOSPACE alarm would return at once. */
+/**
+ * A member over its quota is defragmented only if that frees at least this many bytes. Otherwise the NOSPACE alarm would return at once.
+ */
 export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =

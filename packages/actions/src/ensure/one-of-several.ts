@@ -102,7 +102,10 @@ export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: 
   ];
 }
 
-/** Warns if there is a newer backup, so that a `--revision` that was forgotten in a unit file does not restore an old state unnoticed. */
+/**
+ * Warns if a backup is newer than the requested revision, so that a `--revision` that was forgotten in a unit file does not restore an old
+ * state unnoticed.
+ */
 export function olderStateWarnings(
   { revision }: { revision: number },
   newest: RestorePlan | undefined,

@@ -183,7 +183,10 @@ export function inventoryOf(backups: Repository): Inventory {
   return backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
 }
 
-/** Finds the newest restorable state. Having no backup is no error here: an intact etcd may start without one, and a restore checks. */
+/**
+ * Finds the newest restorable state. Having no backup is no error here: an intact etcd may start without one, and a restore does its own
+ * check.
+ */
 async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
   const inventory = inventoryOf(backups);
   // For another tool's backups, the revision is taken from the file names, because reading all files would delay the start of etcd.

@@ -116,7 +116,7 @@ async function planNewestDisk(
   if (restore !== undefined && copies.length + fromDataDirs.length === 0) return undefined;
   const search = {
     // A `named` directory must be usable, and breaks a tie if neither a majority nor the backups show which directory is right. A `usual`
-    // one is optional. Without backups or --from-data-dir, all directories count as named.
+    // one is optional. If there are no backups, or no --from-data-dir is given, all directories count as named.
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),

@@ -139,7 +139,7 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  // Add the placeholder for other missing members at once, without waiting for the API servers to start.
+  // If other members are still missing, add a placeholder, which triggers the alert about them. Do not wait for the API servers to start.
   await onEach(
     [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
     (work) => work,

@@ -76,7 +76,8 @@ export class KeyOwners {
         try {
           return (await this.#etcd.read(key)).pair !== undefined;
         } catch (error) {
-          // This user may not read the key, but may still write below the prefix. To be safe, assume that an API server uses the prefix.
+          // This user is not allowed to read the key, but might still be allowed to write below the prefix. To be safe, assume that an API
+          // server uses the prefix.
           if (isEtcdOpsError(error) && error.code === 'ETCD_AUTH') return this.#etcd.user !== undefined;
           throw error;
         }

@@ -69,7 +69,10 @@ export class LiveKeys {
     }
   }
 
-  /** Measures the space that keys use. Identical requests share one measurement, because it lists all keys and cannot be cancelled. */
+  /**
+   * Measures the space that keys use. Identical requests share one measurement, because a measurement lists all keys and cannot be
+   * cancelled.
+   */
   async usage(query: LiveUsageQuery): Promise<Usage> {
     const queryKey = JSON.stringify(query);
     const running = this.#usages.get(queryKey) ?? this.#measure(query).finally(() => this.#usages.delete(queryKey));

@@ -236,7 +236,9 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
   };
 }
 
-/** Describes the votes that remain after these members are removed. Throws MEMBER_CHANGE_REFUSED if they would be no quorum. */
+/**
+ * Describes the votes that remain after these members are removed. Throws MEMBER_CHANGE_REFUSED if the other members would have no quorum.
+ */
 export function weighRemoval(cluster: Assessment, members: readonly AssessedMember[]): LocalizedText {
   const names = members.map(memberName);
   const voters = members.filter(({ isLearner }) => !isLearner);

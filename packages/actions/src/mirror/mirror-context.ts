@@ -10,7 +10,10 @@ import {
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
-/** How often a request to a mirror is written after conflicts. They are rare, because they need a second user at the same time. */
+/**
+ * The maximum number of attempts to write a request to a mirror. Write conflicts are rare: the mirror only reads requests, so a conflict
+ * needs a second user who writes at the same time.
+ */
 const REQUEST_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
 

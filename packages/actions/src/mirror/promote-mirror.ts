@@ -70,7 +70,10 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
   await awaitPromotion(mirror);
 }
 
-/** Returns the newest timeline that began at or before a revision, as `etcd-ops history` does. Without backups, it is the mirror's own. */
+/**
+ * Returns the newest timeline that began at or before a revision, as `etcd-ops history` does. Without backups, returns the timeline that
+ * the mirror is copying.
+ */
 async function findTimeline(mirror: LoadedMirror, revision: number): Promise<number> {
   const position = mirror.target.checkpoint!;
   if (revision === position.revision) return position.source.timeline;

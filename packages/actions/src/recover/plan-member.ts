@@ -162,7 +162,10 @@ function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin
   };
 }
 
-/** Returns the client URLs that are on the member's own host. Other URLs may belong to a load balancer, so it cannot listen on them. */
+/**
+ * Returns the client URLs that are on the member's own host. Other URLs may belong to a load balancer, and the member could not listen on
+ * them.
+ */
 export function keptClientUrls(member: RecordedMember, all: readonly RecordedMember[]): string[] | undefined {
   const hostOf = (url: string): string | undefined => (dialsOwnHost(url) ? 'localhost' : URL.parse(url)?.hostname);
   const own = ownClientUrls(member, all).filter((url) => member.peerUrls.map(hostOf).includes(hostOf(url)));

@@ -444,7 +444,7 @@ function recordFor(
 ): Pick<Rebuild, 'record' | 'isContinued'> {
   const initialCluster = initialClusterOf(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
-    // The host scripts may have moved aside the directory that the interrupted run restored from. That run's data is then newer than
+    // The host scripts may have moved aside the directory that the interrupted run restored from. That run's data may then be newer than
     // what can be found now. At the same revision, data from a directory counts as newer than the backups.
     const revisionsAhead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
     const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && revisionsAhead > 0;

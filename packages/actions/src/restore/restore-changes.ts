@@ -65,7 +65,8 @@ function convertBump(
       remedy: REMOVE_ONE,
     });
   }
-  // As etcdutl does, require --mark-compacted. With a bump alone, watchers would resume in a history that they have not seen.
+  // As etcdutl does, require --mark-compacted with --bump-revision. With a bump alone, watchers would resume in a history that they have
+  // not seen.
   if (by !== undefined && !markCompacted) {
     throw new EtcdOpsError('USAGE', {
       message: {

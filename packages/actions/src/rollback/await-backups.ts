@@ -3,7 +3,10 @@ import type { BackupRepository } from '../reads/read-context.ts';
 import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
 const POLL_MS = 500;
-/** How long to wait if the repository has no delta yet, because a daemon may have just started. It exceeds the default delta interval. */
+/**
+ * How long to wait if the repository has no delta yet, because a daemon may have just started. The wait is a little longer than the default
+ * delta interval.
+ */
 const FIRST_DELTA_MS = 25_000;
 
 /** The end of the backups in the cluster's newest timeline. */

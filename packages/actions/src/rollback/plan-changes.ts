@@ -80,7 +80,8 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
 
   // The most keys that the selection can have during the rollback: the live ones and those to be created.
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
-  // Leave out plain keys that keep changing, such as heartbeats. Objects stay in the plan, because a status update does not block them.
+  // Leave out non-Kubernetes keys that keep changing, such as heartbeats. Kubernetes objects stay in the plan, because an update of an
+  // object's status does not prevent the rollback from writing it.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
     { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },

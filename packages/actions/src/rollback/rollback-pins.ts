@@ -17,7 +17,10 @@ import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } fr
 import type { UndoPoint } from './rollback-result.ts';
 
 const PIN_SECONDS = 7 * 86_400;
-/** Within this time, a repeated request resumes an interrupted rollback. Later, it starts anew, and resolves `--time 10m` again. */
+/**
+ * Within this time, a repeated request resumes an interrupted rollback. After this time, the request starts a new rollback, and a relative
+ * time such as `--time 10m` is resolved again.
+ */
 const UNFINISHED_MS = 3_600_000;
 
 /**
@@ -25,7 +28,9 @@ const UNFINISHED_MS = 3_600_000;
  * request can find them. A pin must not contain the name of any etcd key, because pins are stored unencrypted.
  */
 export interface RollbackPins {
-  /** Protects the revision to roll back to. It is removed when the rollback finishes, so its existence marks an unfinished rollback. */
+  /**
+   * Protects the revision to roll back to. This pin is removed when the rollback finishes, so its existence marks an unfinished rollback.
+   */
   target: PinRecord;
   /** Protects the state from before the rollback's first write, so that the rollback can be undone. */
   present: PinRecord;

@@ -76,7 +76,7 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   }
   const unknown = [...encryptedKeys].flatMap((name): LeftOutKey[] => {
     const object = locate(name)!;
-    // Encrypted objects in other namespaces are not reported, because their many Secrets would hide the relevant entries.
+    // Encrypted objects in unselected namespaces are not reported, because the many Secrets there would hide the relevant entries.
     const isNear = isInSelectedNamespace(object) || object.namespace === undefined;
     return isNear && !releaseKeys.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
   });

@@ -91,7 +91,9 @@ export function renderUnit(start: MemberStart): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Escapes a value for a systemd unit, in which `%` begins a specifier such as `%H` (systemd.unit(5)). Environment files have none. */
+/**
+ * Escapes a value for a systemd unit, in which `%` begins a specifier such as `%H` (systemd.unit(5)). Environment files have no specifiers.
+ */
 function unitValue(text: string): string {
   return oneLine(text).replaceAll('%', '%%');
 }
@@ -149,7 +151,7 @@ function volumesOf(start: MemberStart): { name: string; path: string; type: stri
   return [...directories].map(([path, name]) => ({
     name,
     path,
-    // `Directory` keeps the pod from starting if the data is missing, where etcd would otherwise start a new, empty cluster. Only a
+    // `Directory` keeps the pod from starting if the data directory is missing. Otherwise etcd would start a new, empty cluster. Only a
     // joining member (`existing`) is meant to start empty.
     type: start.state === 'existing' && path === start.dataDir ? 'DirectoryOrCreate' : 'Directory',
   }));

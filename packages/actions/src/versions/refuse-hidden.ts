@@ -50,7 +50,8 @@ async function checkWithoutListing(
   { error, versioning }: Extract<VersionsView, { kind: 'unreadable' }>,
 ): Promise<LocalizedText[]> {
   const recordKey = clusterRecordKey(cluster);
-  // If the store cannot report delete markers, `cluster.json` is assumed to be hidden whenever the bucket is known to be versioned.
+  // If the store cannot report delete markers, `cluster.json` is assumed to be hidden behind one whenever the bucket is known to be
+  // versioned.
   const isHidden = async (): Promise<boolean> =>
     (await store.versions?.isHidden(recordKey)) ?? versioning !== undefined;
   const isNew = error.code === 'STORE_DENIED' && (await store.stat(recordKey)) === undefined && !(await isHidden());

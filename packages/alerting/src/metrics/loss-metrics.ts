@@ -18,7 +18,7 @@ interface StoredFull {
 }
 
 interface ClusterLosses {
-  /** The jumps that are not classified yet. Only the next full snapshot shows whether a jump is a gap or a restore. */
+  /** The revision jumps that are not classified yet. Only the next full snapshot shows whether a jump is a gap or a restore. */
   jumps: Jump[];
   newestFull?: StoredFull;
   /**

@@ -68,7 +68,8 @@ export class SenderLease {
     if (!this.#bus.connected) throw new Error('NATS is unreachable');
     const leases = senderLeases(this.#bus);
     const entry = await leases.get(SENDER_KEY);
-    // After NATS has lost its data, the previous holder gets the lease first, because only it still has the record of what was sent.
+    // After NATS has lost its data, the previous holder gets the lease first, because only that scheduler still has the record of what was
+    // sent.
     const isFree =
       entry === undefined
         ? this.#isHeld || this.#seenRevision === undefined

@@ -160,7 +160,10 @@ export function isStored(
   );
 }
 
-/** Returns whether the stream has lost messages that were not uploaded yet. The uploader's own purges never cause this. */
+/**
+ * Returns whether the stream has lost messages that were not uploaded yet. The uploader purges only uploaded messages, so it never causes
+ * this.
+ */
 function hasDropped({ sequence }: Pick<Position, 'sequence'>, stream: Pick<StreamFacts, 'firstSequence'>): boolean {
   return stream.firstSequence > sequence + 1;
 }

@@ -26,7 +26,7 @@ export interface WaitOptions {
 const POLL_MS = 1_000;
 /** A worker refreshes the record of a waiting task at this interval. An older record means that the worker has died. */
 export const WAIT_RECORD_MS = 30_000;
-/** How long a user's request may wait for an unreachable store. It must not take effect long after the user has given up. */
+/** How long a user's request may wait for an unreachable store. The request must not take effect long after the user has given up. */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 /**
  * How often a worker checks whether it can hand a waiting task to another worker. The interval grows each time the queue redelivers the

@@ -57,7 +57,7 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
   const userRecipients = [...(given.encryptionRecipients ?? []), ...(userKey?.confirmed ?? [])];
   // The settings already have recipients, so no key is created. Return the recovery key file only if it is still in use.
   if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-    // After a key rotation, the recovery key file still contains the old key, which `init` must not tell the user to keep.
+    // After a key rotation, the recovery key file still contains the old key, which `init` must not present as the recovery key.
     const found = existsSync(path) ? await orError(() => Identities.fromFiles([path])) : undefined;
     if (found === undefined || isEtcdOpsError(found)) return undefined;
     const used = await readOwnRecipients(draft);

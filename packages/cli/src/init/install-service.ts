@@ -21,7 +21,10 @@ const UNIT_NAMES = /^etcd-ops-(?:snapshot|.*files)\.(?:service|timer)$/;
 const HEADING =
   '# `etcd-ops init --install-service` wrote this file, and replaces it. Make changes with `systemctl edit`.\n';
 const USER = 'etcd-ops';
-/** The service's user does not exist yet during planning, so file access is tested as `nobody`, which has the same permissions. */
+/**
+ * The service's user does not exist yet during planning, so file access is tested as `nobody`, which has the permissions that this user
+ * will have.
+ */
 const NOBODY = { uid: 65_534, gid: 65_534 };
 
 /**

@@ -100,7 +100,9 @@ export class EtcdOpsError extends Error {
     return { en: this.message, zh: String(this.facts['messageZh'] ?? this.message) };
   }
 
-  /** Renders the message and the remedy for one `Surface`. `remedyZh` is absent if it is built from the code and `facts`. */
+  /**
+   * Renders the message and the remedy for one `Surface`. `remedyZh` is absent if the Chinese remedy is built from the code and `facts`.
+   */
   textsOn(say: Surface): { message: string; remedy: string; remedyZh: string | undefined } {
     const { code, message, remedy, facts } = this;
     const { messageParts, remedyParts, remedyZh, remedyZhParts } = facts;

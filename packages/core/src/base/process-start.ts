@@ -5,7 +5,9 @@ import { hostname } from 'node:os';
 /** The codes in /proc/<pid>/stat for a process that has exited: Z (zombie) and X (dead). */
 const EXITED_STATES = ['Z', 'X'];
 
-/** The start time on a system without /proc, where a process cannot be distinguished from a later one that reuses its pid. */
+/**
+ * The placeholder for a start time on a system without /proc, where a process cannot be distinguished from a later one that reuses its pid.
+ */
 export const UNKNOWN_START = 'unknown';
 
 /** Returns a process's start time, which distinguishes it from a later one with its pid. It is undefined for no process or a zombie. */

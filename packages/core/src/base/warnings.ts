@@ -366,7 +366,10 @@ export function newWarnings(warnings: readonly Warning[], known: readonly Warnin
   return warnings.filter((warning) => !keys.has(warningKey(warning)));
 }
 
-/** Returns a string that identifies a warning by its id and facts. Their order, undefined facts and the restore stage are ignored. */
+/**
+ * Returns a string that identifies a warning by its id and facts. The order of the facts, undefined facts and the restore stage are
+ * ignored.
+ */
 function warningKey({ id, facts }: Warning): string {
   // The replacer sorts the keys of every object.
   return JSON.stringify([id, { ...facts, stage: undefined }], (_name, value: unknown) =>

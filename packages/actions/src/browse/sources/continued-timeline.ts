@@ -46,7 +46,10 @@ async function readLastChange(source: Source, newest: StateId): Promise<HistoryE
   return undefined;
 }
 
-/** Returns whether etcd has this backed-up change at the same revision. Also true if that revision is compacted or may not be read. */
+/**
+ * Returns whether etcd has this backed-up change at the same revision. Also true if that revision is compacted or the read is not
+ * permitted.
+ */
 async function hasChange(running: RunningKeys, { key, revision, put }: HistoryEntry): Promise<boolean> {
   try {
     const found = await running.readAt(key, revision);

@@ -21,7 +21,10 @@ interface Host {
   restoredFiles?: { texts: Map<string, string> };
 }
 
-/** Determines which values in etcd the API servers of these hosts can decrypt. Undefined if there is no API server, or it is unknown. */
+/**
+ * Determines which values in etcd the API servers of these hosts can decrypt. Undefined if there is no API server, or if the answer is
+ * unknown.
+ */
 export async function readConfiguredKeys(
   hosts: readonly Host[],
   signal?: AbortSignal,

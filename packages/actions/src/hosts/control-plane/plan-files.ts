@@ -9,7 +9,10 @@ export interface PlannedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'g
   path: string;
   /** The content of a file, or the target of a link. */
   content: Buffer;
-  /** The well-known directory that contains the file, such as `/etc/kubernetes`. A file outside of them never replaces another. */
+  /**
+   * The well-known directory that contains the file, such as `/etc/kubernetes`. A file outside these directories never replaces an existing
+   * file.
+   */
   knownDirectory: string | undefined;
   /**
    * True for a control plane manifest. It is first written outside the kubelet's manifest directory, so that its pod does not start before

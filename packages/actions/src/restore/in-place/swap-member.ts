@@ -6,7 +6,10 @@ import { asideName, CONTENT, FILLED, type InPlace, stagedName } from './folder-n
 
 /** The entries that etcd keeps in a data directory. `member_id` is written by the scripts of Bitnami's image. */
 const DATA_ENTRIES = /^(?:member|member_id)$/;
-/** A file that the preStop hook of Bitnami's image writes next to the data directory. It makes the next start empty that directory. */
+/**
+ * A file that the preStop hook of Bitnami's image writes next to the data directory. If it exists, the image empties the data directory at
+ * the next start.
+ */
 const REMOVAL_LOG = 'member_removal.log';
 /** Matches WAL segments, and the temporary files and backups that etcd creates next to them. */
 const WAL_FILES = /\.(?:wal|tmp|broken)$/;
@@ -53,7 +56,7 @@ async function swap(directory: string, id: string, etcdEntries: RegExp): Promise
   }
   const content = join(staged, CONTENT);
   const names = existsSync(content) ? await readdir(content) : [];
-  // An etcd that was started between the two moves has created new, empty data. Move that aside too.
+  // An etcd that was started after the old data was moved aside has created new, empty data. Move that aside too.
   for (const name of names.filter((one) => existsSync(join(directory, one)))) {
     await renameDurably(join(directory, name), join(aside, `${name}.${Date.now()}`));
   }

@@ -63,7 +63,8 @@ function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolea
   if (!takesOwners && isAsManifest(unprotected, manifest)) return 'present';
   // The metadata is made equal, so that only the spec can differ.
   const hasSameSpec = isAsManifest({ ...unprotected, metadata: manifest['metadata']! }, manifest);
-  // A protected volume is not reverted, because that would remove the annotation that records its original reclaim policy.
+  // A volume that etcd-ops protects with the Retain policy is not reverted, because that would remove the annotation that records its
+  // original reclaim policy.
   return hasSameSpec && formerPolicy === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };

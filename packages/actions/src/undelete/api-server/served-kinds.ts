@@ -103,7 +103,7 @@ async function readResources(
     try {
       byVersion.set(apiVersion, (await api.get<{ resources: Resource[] }>(groupPath(apiVersion)))?.resources ?? []);
     } catch (error) {
-      // An extension API server that is down responds with 503, which is ignored. `readRefused` throws for any other failure.
+      // An extension API server that is down causes a 503 response, which is ignored. `readRefused` throws for any other failure.
       if (isStored(splitApiVersion(apiVersion).group) || refusalInPlan(error).status !== 503) readRefused(error);
     }
   });

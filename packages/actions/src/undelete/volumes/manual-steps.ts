@@ -57,7 +57,8 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
           zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
         });
       }
-      // Suggest restoring the policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the volume.
+      // Suggest restoring the reclaim policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the
+      // volume.
       const commands = returnCommands(
         named.filter(({ state, claim }) => state === 'kept' && !unrestoredClaims.has(claim)),
       );

@@ -154,7 +154,10 @@ export function barsOfBursts(view: View, deletes: readonly number[], bursts: Act
 /** A mark beyond this fraction of the chart's width has its label on the left. */
 export const LATE_SHARE = 0.8;
 
-/** Returns which marks have space for a label that covers no other mark or label. All numbers are fractions of the chart's width. */
+/**
+ * Returns which marks have space for a label that covers no other mark or label. The marks' positions (`shares`) and the label's `width`
+ * are fractions of the chart's width.
+ */
 export function labelledMarks(shares: readonly number[], width: number): boolean[] {
   const taken: (readonly [number, number])[] = [];
   return shares.map((share, index) => {

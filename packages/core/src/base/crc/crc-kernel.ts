@@ -34,7 +34,10 @@ const WORDS_PER_STEP = 4;
 export const WINDOW_BYTES = 16 * 1024;
 /** The offset of the input in the module's memory. The tables and the most recently folded words come before it. */
 const WINDOW_START = 32 * 1024;
-/** The smallest input that is folded (see `CrcKernel`). Below it, lookups alone are faster, since folding leaves them about 4 KiB. */
+/**
+ * The smallest input that is folded (see `CrcKernel`). Table lookups alone are faster for smaller inputs, because folding always leaves
+ * about 4 KiB for table lookups.
+ */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
 /** The index of the third parameter of the generated function `lookUp`, which holds the CRC state. */
