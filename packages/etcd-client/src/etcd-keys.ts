@@ -225,7 +225,10 @@ export class EtcdKeys implements Disposable {
     return answer === undefined ? undefined : decodeRange(answer);
   }
 
-  /** Sends a request. Returns undefined if it was too large and has several keys, so that the caller can request a smaller part. */
+  /**
+   * Sends a request. Returns undefined if it has several keys and it or its response was too large, so that the caller can request a
+   * smaller part.
+   */
   async #unlessTooLarge(ask: () => Promise<Buffer>, keyCount: number): Promise<Buffer | undefined> {
     try {
       return await ask();

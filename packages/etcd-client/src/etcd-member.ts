@@ -173,7 +173,7 @@ export class EtcdMember implements Disposable {
     try {
       return await this.#hashKV(revision, options);
     } catch (error) {
-      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. Asking for revision 0 works then.
+      // etcd 3.4 refuses to hash at the compact revision, even if that is the newest revision. It accepts 0, which means the newest.
       const isNewest = isEtcdOpsError(error, 'ETCD_COMPACTED') && (await this.status(options)).revision === revision;
       const newest = isNewest ? await this.#hashKV(0, options) : undefined;
       // The result counts only if no write has advanced the revision in the meantime.

@@ -21,7 +21,9 @@ export interface PodJob {
 const currentJob = new AsyncLocalStorage<PodJob>();
 /** The jobs that use disk space or memory. */
 const activeJobs = new Set<PodJob>();
-/** The job that is being retried for lack of space or memory. There is only one at a time, because two could exceed the limit again. */
+/**
+ * The job that is being retried for lack of space or memory. There is only one at a time, because two could exceed the pod's limit again.
+ */
 let retryingJob: PodJob | undefined;
 
 /** Marks the calling job as using disk space or memory until it ends. Outside a job, the mark lasts until the result is disposed. */

@@ -8,7 +8,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
-/** The console's permissions for a daemon's clusters, and the flags for the commands that it suggests. The CLI supplies them. */
+/** The console's permissions for a daemon's clusters, and the flags for the commands that the console suggests. The CLI supplies both. */
 export interface ClusterAccess {
   /** Returns whether users of the web console may write to a cluster. */
   mayWrite: (cluster: string) => boolean;

@@ -8,7 +8,7 @@ import { retryWhileFenceUnreadable } from './unreadable-fence.ts';
  * deadline, the process exits with the error.
  */
 const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
-/** The private NATS data directory counts as unusable after `failures` failures in a row, each within `withinMs` of the start. */
+/** The private NATS data directory counts as unusable if the server fails `failures` times in a row, each within `withinMs` of starting. */
 const UNUSABLE = { failures: 4, withinMs: 90_000 };
 
 type Start = (options: DaemonOptions) => Promise<Daemon>;

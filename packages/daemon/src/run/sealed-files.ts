@@ -13,7 +13,7 @@ import {
 } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** An older file with the sealed control-plane files is overdue, because etcd-ops-host-files.timer renews it every five minutes. */
+/** The maximum age of the file with the sealed control-plane files. etcd-ops-host-files.timer renews it every five minutes. */
 const AGE_MS_MAX = 30 * 60_000;
 
 const sealedSchema = z.object({

@@ -313,7 +313,8 @@ async function createServices(
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
   const renewal = loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true }));
-  // How the daemon is fenced if its etcd has diverged from the backups. A fence file needs both --standby and a private NATS.
+  // How the daemon is fenced if its etcd has diverged from the backups. Only the standby election creates a fence file, so that needs both
+  // --standby and a private NATS. All other daemons use a fence record in the repository.
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
   const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];

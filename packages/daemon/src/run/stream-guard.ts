@@ -46,7 +46,9 @@ const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
 const FLOOR_WITHOUT_ETCD_BYTES = 1024 * 1024;
 /** A margin for what other processes may write to the disk between two polls. */
 const MARGIN_BYTES = 32 * 1024 * 1024;
-/** The longest wait for captured changes to be uploaded, before they may be dropped. The usual wait is two delta periods. */
+/**
+ * The longest wait for captured changes to be uploaded, before they may be dropped to free disk space. The usual wait is two delta periods.
+ */
 const UPLOAD_WAIT_MS_MAX = 20_000;
 const POLL_MS = 500;
 const WARN_EVERY_MS = 60_000;

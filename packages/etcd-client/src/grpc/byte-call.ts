@@ -23,7 +23,7 @@ export interface ByteCallOptions extends CallHead {
   request: Buffer | undefined;
   /** Returns the flow-control window: how many bytes the server may send while the reader is paused. It is called again at each ping. */
   windowBytes?: (() => number) | undefined;
-  /** Receives the response's bytes with gRPC's length prefixes, split at arbitrary positions. A chunk is valid until the next call. */
+  /** Receives the response's bytes with gRPC's length prefixes, split at arbitrary positions. A chunk is valid until the next `onData`. */
   onData(chunk: Buffer): void;
   /** Called once, after the last byte; code 0 is success. */
   onEnd(outcome: CallStatus): void;
@@ -158,7 +158,10 @@ export class ByteCall {
     if (this.#allRead && this.#status !== undefined) this.#end(this.#status);
   }
 
-  /** Handles a closed stream or connection. The connection is checked first, because Node.js reports its closing as a CANCEL. */
+  /**
+   * Handles a closed stream or connection. The connection is checked first, because Node.js reports a closed connection as a cancelled
+   * stream (CANCEL).
+   */
   #onClose(): void {
     if (this.#ended) return;
     const isLost = this.#error !== undefined || this.#session.closed || this.#session.destroyed;

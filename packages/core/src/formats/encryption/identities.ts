@@ -119,7 +119,10 @@ export class Identities {
     return new Identities(this.#secrets, this.recipients, recipients);
   }
 
-  /** Returns one HMAC-SHA-256 (RFC 2104) of the text per private key. Its key is derived from that key and `purpose` (HKDF, RFC 5869). */
+  /**
+   * Returns one HMAC-SHA-256 (RFC 2104) of the text per private key. The HMAC key is derived from the private key and `purpose` with HKDF
+   * (RFC 5869).
+   */
   macs(purpose: string, text: string): string[] {
     return this.#secrets.map((secret) =>
       createHmac('sha256', Buffer.from(hkdfSync('sha256', secret, '', purpose, 32)))

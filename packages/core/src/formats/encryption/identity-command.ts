@@ -171,7 +171,10 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
   );
 }
 
-/** Builds the error for a failed program. Long words are removed from its output, because debug output may contain the key or a token. */
+/**
+ * Builds the error for a failed program. Long runs of letters and digits are removed from its output, which may contain the key or a token
+ * as debug output.
+ */
 function commandFailed(program: string, how: string, errorOutput: string): EtcdOpsError {
   const stderrText = errorOutput
     .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')

@@ -6,7 +6,10 @@ import type { KeyHash } from './key-table.ts';
 const KEY_TAG = 0x0a;
 const LEASE_TAG = 6 << 3;
 
-/** Hashes the etcd key inside a stored KeyValue. The fast path needs the key as the first field, with a length of one or two bytes. */
+/**
+ * Hashes the etcd key inside a stored KeyValue. The fast path needs the key as the first field, and its length as a varint of one or two
+ * bytes.
+ */
 export function hashUserKey(leaf: LeafView, entry: number, hash: KeyHash): void {
   const { buffer } = leaf;
   const start = leaf.keyOffset(entry) + leaf.keyLength(entry);

@@ -218,7 +218,7 @@ export class RowBlock {
   }
 }
 
-/** A buffer for length fields that all digests share. One per open watch could keep 64 KB of Node's buffer pool alive for each. */
+/** A buffer for length fields that all digests share. If each open watch had its own, each could keep 64 KB of Node's buffer pool alive. */
 const LENGTH_FIELD = Buffer.alloc(4);
 
 /**

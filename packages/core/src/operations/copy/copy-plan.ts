@@ -22,7 +22,10 @@ export interface CopyItem {
   bytes: number;
   /** The SHA-256 of a full snapshot's stored bytes, in hex. For a manifest, this is the SHA-256 of the full snapshot that it describes. */
   sha256?: string;
-  /** True if the target has this full snapshot without a manifest. It must be compared with the source before the manifest is copied. */
+  /**
+   * True if the target has this full snapshot without a manifest. The target's snapshot must be compared with the source before the
+   * manifest is copied.
+   */
   isInDoubt?: boolean;
   /** True if the listings show that the target has different content under this key. The object is then not copied. */
   differs?: boolean;

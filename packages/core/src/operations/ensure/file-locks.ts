@@ -32,7 +32,10 @@ const HOLD_COMMANDS: typeof TEST_COMMANDS = {
 
 export interface LockHolder {
   path: string;
-  /** The process that holds the lock. The kernel does not report one in another container, or that of an open file description lock. */
+  /**
+   * The ID of the process that holds the lock. The kernel reports none for a process in another container, or for an open file description
+   * lock.
+   */
   pid: number | undefined;
 }
 

@@ -19,7 +19,10 @@ import { encodeEvent } from './event-encoder.ts';
 import type { ForeignRepository } from './foreign-repository.ts';
 import { foreignPath, type ForeignLayout } from './snapshot-name.ts';
 
-/** The target size of an exported delta. The other tools parse a whole delta in memory, and their own deltas have up to this size. */
+/**
+ * The target size of an exported delta. The Go etcd-ops and gardener parse a whole delta in memory, and their own deltas have up to this
+ * size.
+ */
 const EXPORT_DELTA_BYTES = 10 * 1024 * 1024;
 export const EXPORT_CODECS = ['none', 'gzip', 'zlib'] as const;
 export type ExportCodec = (typeof EXPORT_CODECS)[number];

@@ -20,7 +20,9 @@ export interface SnapshotName {
   kind: 'full' | 'delta';
   /** The first revision. It is always 0 for a full snapshot. For a delta, it is the revision after the previous snapshot. */
   first: number;
-  /** The last revision. For a full snapshot it was read beforehand, so the file may contain a few later revisions. */
+  /**
+   * The last revision. For a full snapshot it was read before the snapshot was requested, so the file may contain a few later revisions.
+   */
   last: number;
   createdSeconds: number;
   codec: ForeignCodec;

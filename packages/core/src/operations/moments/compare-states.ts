@@ -12,7 +12,7 @@ import { selectedMoment, spanOf, type KeySelection } from './selected-moment.ts'
 
 export type ComparedSide = Pick<MomentFacts, 'revision' | 'timeline' | 'observedMs'>;
 
-/** The differences between two states of a cluster. `moments` is absent if they came from deltas alone, and no state was opened. */
+/** The differences between two states of a cluster. `moments` is absent if the changes came from deltas alone, so no state was opened. */
 export interface Comparison {
   before: ComparedSide;
   after: ComparedSide;

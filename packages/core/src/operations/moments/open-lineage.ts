@@ -15,7 +15,9 @@ import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 export interface LineageOptions extends TraceOptions {
   /** The number of the timeline to start from. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
-  /** Limits how far back the history is followed. If the cluster was restored before this time, the earlier history is omitted. */
+  /**
+   * Limits how far back the history is followed. If the cluster was restored before this time, the history before that restore is omitted.
+   */
   sinceMs?: number | undefined;
 }
 

@@ -109,7 +109,10 @@ function endOfEqual(halves: Uint32Array, first: number, end: number): number {
   return index;
 }
 
-/** Moves the keys that are shorter than `shared` (at most eight) to the group's start, in order. Returns where the others begin. */
+/**
+ * Moves the keys that are shorter than `shared` to the group's start, in order. There are at most eight such keys. Returns where the others
+ * begin.
+ */
 function moveShortKeysFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): number {
   let shortEnd = start;
   for (let index = start; index < end; index++) {

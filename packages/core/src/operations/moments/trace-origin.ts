@@ -14,7 +14,10 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
 
-/** The most timelines to search for the restored backup. A cluster that was restored from an older one counts as a different cluster. */
+/**
+ * The most timelines to search for the restored backup, newest first. A cluster that was restored from a timeline beyond this limit counts
+ * as a different cluster.
+ */
 const SOURCES_MAX = 3;
 /**
  * The search for a row that both the snapshot and the backups contain goes backwards from the newest possible revision. These are the

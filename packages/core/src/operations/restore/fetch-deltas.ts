@@ -48,7 +48,10 @@ export interface FetchDeltasOptions {
   memory?: DeltaMemory | undefined;
   /** True if the caller keeps no reference to a delta's bytes when it requests the next, so that they can be freed immediately. */
   isTransient?: boolean | undefined;
-  /** Reads a large delta with range requests instead of copying it to the spool. Its SHA-256 is then not verified. */
+  /**
+   * Reads a large delta with range requests instead of copying it to the spool. Its SHA-256, which needs the whole file, is then not
+   * verified.
+   */
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;

@@ -1,5 +1,6 @@
 /**
- * Handles a dispute between the original `host` and the `rival` that took over. The rival's backups go into a new timeline.
+ * Handles a dispute: a second daemon (`rival`) has taken over the repository while the original `host` is still running, and the two back
+ * up different etcd clusters. The rival's backups go into a new timeline.
  *
  * Each of the two histories gets a pin. An operator chooses one history by removing the other history's pin. The pin IDs are derived from
  * the number of the new timeline, so a daemon can find the pins without listing the store.

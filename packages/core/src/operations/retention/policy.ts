@@ -8,7 +8,10 @@ export type RetentionRule =
   | { kind: 'each'; period: CalendarPeriod; count: number }
   /** Keeps the snapshots that are at most `durationMs` older than the newest backup. */
   | { kind: 'within'; durationMs: number }
-  /** Keeps hourly snapshots for today, daily ones for a week and weekly ones for a month, in UTC (see `exponential.ts`). */
+  /**
+   * Keeps hourly snapshots for today, daily ones for a week and weekly ones for a month, in UTC, like etcd-backup-restore (see
+   * `exponential.ts`).
+   */
   | { kind: 'exponential' };
 
 export const CALENDAR_PERIODS = ['hour', 'day', 'week', 'month', 'year'] as const;

@@ -102,7 +102,9 @@ function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   return retry;
 }
 
-/** Returns the latest time, or undefined if any is missing. A full snapshot is deleted only when all of its objects are marked. */
+/**
+ * Returns the latest time, or undefined if any is missing. A full snapshot is deleted only when all of its remaining objects are marked.
+ */
 function latest(times: readonly (number | undefined)[]): number | undefined {
   let last = 0;
   for (const time of times) {

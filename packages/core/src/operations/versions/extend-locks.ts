@@ -35,7 +35,9 @@ export interface LockPlan {
 
 export interface LockPlanOptions {
   nowMs: number;
-  /** Locks exactly this point in time until `untilMs`. Without this option, the two rules of `planLocks` apply to all of them. */
+  /**
+   * Locks exactly this point in time until `untilMs`. Without this option, the two rules of `planLocks` apply to every restorable point.
+   */
   point?: { plan: RestorePlan; untilMs: number | undefined } | undefined;
   /** The lock mode for objects that have no lock yet. The default is the bucket's default mode, or else the mode of the other objects. */
   mode?: LockExtension['mode'] | undefined;

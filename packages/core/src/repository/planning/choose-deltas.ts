@@ -52,7 +52,9 @@ function deltasOf(path: DeltaPath): DeltaEntry[] {
   return chosen.toReversed();
 }
 
-/** Keeps only the newest of the deltas with the same range. An unreadable one that it replaces could otherwise win by being smaller. */
+/**
+ * Keeps only the newest of the deltas with the same range. It may replace an unreadable one, which could otherwise win by being smaller.
+ */
 function latestOfEachRange(sorted: readonly DeltaEntry[]): DeltaEntry[] {
   return sorted.filter(
     ({ first, last }, index) => sorted[index + 1]?.first !== first || sorted[index + 1]!.last !== last,

@@ -6,7 +6,10 @@ export const END_OF_FOLDER = '~';
 export const KEY_BYTES_MAX = 900;
 const KEY_PART_BYTES_MAX = 240;
 
-/** A valid path segment. It never begins with a dot: `.` and `..` would change the path, and stores hide their temporary files. */
+/**
+ * A valid path segment. It never begins with a dot, because `.` and `..` would change the path, and the stores' temporary files begin with
+ * one.
+ */
 const PART = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*$/;
 
 /** One or more of `PART`, separated by slashes, each with at most `KEY_PART_BYTES_MAX` characters. */

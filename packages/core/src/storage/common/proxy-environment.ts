@@ -39,7 +39,9 @@ function warnOfDirectConnection({ host, protocol }: URL, why: LocalizedText): vo
   });
 }
 
-/** Returns the proxy variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`. Its scheme is not checked. */
+/**
+ * Returns the proxy variable that applies to an endpoint, such as `{ https_proxy: 'socks5://host' }`. The proxy's scheme is not checked.
+ */
 export function namedProxy(endpoint: string, env: Environment): Record<string, string> {
   const url = new URL(endpoint);
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';

@@ -44,7 +44,10 @@ export interface RemoteStoreOptions {
   isPaced?: boolean;
 }
 
-/** Implements ObjectStore on a bucket of single requests. It adds key validation, range reads, multipart uploads and pagination. */
+/**
+ * Implements ObjectStore on a bucket whose methods each send one request. It adds key validation, range reads, multipart uploads and
+ * pagination.
+ */
 export class RemoteStore implements ObjectStore {
   readonly versions: StoreVersions | undefined;
   readonly folders: ObjectStore['folders'];

@@ -42,7 +42,7 @@ export async function configuredAddress(
   return { endpoint, region };
 }
 
-/** Returns the access key id, secret and session token that the SDK would use. A named profile overrides the environment variables. */
+/** Returns the access key id, secret and session token that the SDK would use. As in the SDK, a named profile overrides the environment. */
 export async function configuredKeys(
   environment: Environment,
   profile: string | undefined,

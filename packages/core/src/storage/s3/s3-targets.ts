@@ -87,7 +87,9 @@ function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Sty
   return [...asTyped, inPath, inHost];
 }
 
-/** Removes the bucket name from an endpoint such as `https://bucket.s3.example.com`, or returns undefined if it has none. */
+/**
+ * Removes the bucket name from an endpoint such as `https://bucket.s3.example.com`. Returns undefined if the host does not begin with it.
+ */
 function withoutBucket(endpoint: string, bucket: string): string | undefined {
   const url = new URL(endpoint);
   if (!url.hostname.startsWith(`${bucket}.`)) return undefined;

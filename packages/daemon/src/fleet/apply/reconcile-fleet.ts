@@ -24,7 +24,10 @@ import { requireNatsCapacity } from './refusals.ts';
 import { planWithinCapacity, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
-/** The base pause after a conflict with a concurrent `apply`. The actual pause is random and grows, so that one run succeeds. */
+/**
+ * The base pause after a conflict with a concurrent `apply`. The actual pause is random and grows with each conflict, so that one run
+ * eventually succeeds.
+ */
 const CONFLICT_PAUSE_MS = 500;
 
 export interface ClusterChanges {

@@ -36,7 +36,7 @@ export function describeDatabase(
   };
 }
 
-/** Warns if the restore dropped history that the cluster may still have had, or if the restored etcd would exceed its quota. */
+/** Warns if the restore dropped history that the original cluster may still have had, or if the restored etcd would exceed its quota. */
 export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
   const { bytes, quotaBytes = 0, compactRevision: revision, keptBy, dropped, liveBytes = bytes, overQuota } = outcome;
   const warnings: Warning[] = [];

@@ -61,7 +61,10 @@ export interface HistoryLimits extends Quota {
   appendedBytesMax: number;
   /** The lowest allowed compact revision if the deltas are not appended. It is never below the full snapshot's own compact revision. */
   lowest: Revision;
-  /** What determined `lowest`: the options (`request`), the cluster's last compaction (`cluster`), or the snapshot's own (`all`). */
+  /**
+   * What determined `lowest`: the options (`request`), the original cluster's last compaction (`cluster`), or the full snapshot's compact
+   * revision (`all`).
+   */
   lowestBy: KeptBy;
   /**
    * The highest compact revision that the original cluster can have had, or Infinity if it is unknown. History after this revision is
