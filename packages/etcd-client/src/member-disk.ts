@@ -53,7 +53,8 @@ export async function readMemberDisk(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
   );
   const [fromFlags, locks] = [foldersOfFlags(await readMemberFlags(endpoint, tls)), readEtcdLocks()];
-  // The flags are always current, but their paths may be in a container or behind an inaccessible link. The record comes first then.
+  // The flags are always current, but their paths may be in a container or behind an inaccessible link. If they are not visible, the
+  // directories recorded earlier are tried first.
   const isVisible = fromFlags.some(({ dataDir }) => existsSync(dataDir));
   const configured = (isVisible ? [...fromFlags, ...recorded] : [...recorded, ...fromFlags]).find((folders) =>
     isInUse(folders, mounts, locks),

@@ -53,7 +53,7 @@ export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders 
   return undefined;
 }
 
-/** Returns the etcd data directory of a database file, or the directory that directly contains it if that is a separate mount. */
+/** Returns the etcd data directory of a database file, or the file's parent directory if the file is on a separate mount. */
 function dataDirOf(database: string): string {
   const [dataDir, mounts] = [dirname(database).replace(/(?<=.)\/member\/snap$/, ''), readMounts()];
   return mountAt(dataDir, mounts) === mountAt(database, mounts) ? dataDir : dirname(database);

@@ -47,7 +47,7 @@ export async function countOpenCalls(
   );
 }
 
-/** Fetches a member's metrics from its endpoint, or else from another local port that has the member's ID. Returns '' on failure. */
+/** Fetches a member's metrics from its endpoint, or else from a local port whose metrics have its ID. Returns '' on failure. */
 async function readMetrics(endpoint: string, tls: EtcdTlsAccess | undefined, memberId?: bigint): Promise<string> {
   const get = (url: string): Promise<string> =>
     getFromEtcd({ endpoint: url, tls, path: '/metrics' }, bodyOf).catch(() => '');

@@ -18,7 +18,7 @@ export interface QueuedResponse {
 }
 
 export interface SegmentLimits {
-  /** The revisions per segment. etcd sends up to 1,000 revisions in one batch, so a smaller segment would discard the rest of it. */
+  /** The revisions per segment. etcd sends up to 1,000 in one batch, so a smaller segment would discard the rest of the batch. */
   segmentRevisions: number;
   /** The maximum number of segments that are being received in parallel, or are waiting to be delivered. */
   segmentsMax: number;

@@ -197,7 +197,8 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
   }
-  // Each deletion alarm leaves a pin. A pin counts as an alarm only if the services' scan lists it, as it does those of other daemons.
+  // Each deletion alarm leaves a pin. The services know which of their own alarms are still active, so a pin counts as an alarm only if
+  // their repository scan lists it. The scan lists the alarms that another daemon raised.
   const scannedPins = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>

@@ -27,7 +27,7 @@ export class SourceSurvey {
     this.#checksEncryption = !mapping.prefix.equals(mapping.toPrefix);
   }
 
-  /** Checks the source's keys before the initial copy writes anything. Throws USAGE if the prefix is a wildcard pattern. */
+  /** Checks the source's keys before the initial copy writes anything. Throws USAGE if a wildcard prefix matches no key. */
   async beforeFirstCopy(state: Pick<ReadableState, 'range'>): Promise<void> {
     const { prefix } = this.#mapping;
     let keysSeen = 0;

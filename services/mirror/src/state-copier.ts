@@ -165,7 +165,10 @@ export class StateCopier {
     if ((await leases.moveRegranted(target)) === 'changed') throw new RequestsChanged();
   }
 
-  /** Returns whether the checkpoint key can be read from the running source, which shows for certain whether it is the target. */
+  /**
+   * Returns whether the checkpoint key can be read from the running source, which shows for certain whether source and target are the same
+   * cluster.
+   */
   async #canProbeSource({ isLive }: SourceState, readable: ReadableState): Promise<boolean> {
     if (isLive !== true) return false;
     const key = checkpointKey(this.#options.name);
@@ -173,7 +176,10 @@ export class StateCopier {
     return (await unlessDenied(async () => [await readable.get(key)])) !== undefined;
   }
 
-  /** Rejects a copy of a cluster onto itself, which shows when the source has the checkpoint that was just written to the target. */
+  /**
+   * Rejects a copy of a cluster into its own mirrored range. Source and target are the same cluster if the source has the checkpoint that
+   * was just written to the target.
+   */
   async #refuseSelfMirror(readable: ReadableState, previous: Checkpoint | undefined): Promise<void> {
     const { name, keys, target, mapping, signal } = this.#options;
     if (!mapping.overlapsItself) return;

@@ -59,7 +59,7 @@ export async function readDestinations(
 /** The last tasks that uploaded objects to the cluster's primary store. */
 type LastUploads = readonly (LastDone | undefined)[];
 
-/** Returns how much newer the last backup is than the last copy. A copy includes everything that was uploaded before its `tick`. */
+/** Returns how much newer the last backup is than the last copy. A copy task includes everything uploaded before its `tick`. */
 function copyLagMs(copy: LastDone | undefined, lastUploads: LastUploads): number | undefined {
   if (copy?.tick === undefined) return undefined;
   const newestMs = Math.max(0, ...lastUploads.map((done) => (done?.ok === true ? Date.parse(done.finishedAt) : 0)));

@@ -129,7 +129,10 @@ function waitingForWorker(since: string): NonNullable<JobAnswer['waitingFor']> {
   return { reason: 'worker', message: 'No worker has reported progress on this job yet.', since };
 }
 
-/** Returns whether a request with a client-chosen id is queued or finished. A refused one is neither, so it may be sent again. */
+/**
+ * Returns whether a request with a client-chosen id is queued or finished. One that was refused before its task was queued does not count,
+ * so it may be sent again.
+ */
 export async function isAccepted(
   { id }: { id?: string },
   context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,

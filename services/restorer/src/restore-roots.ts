@@ -55,7 +55,7 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
   );
 }
 
-/** Moves a task's default directory below a restore root of this worker, which the instance that accepted the request did not know. */
+/** Moves a task's default directory below a restore root of this worker. The accepting instance does not know these roots. */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;
   const [ownRoot] = roots;

@@ -66,7 +66,10 @@ export function dueBase(
 export class ChainGrowths {
   readonly #growths = new Map<string, Growth>();
 
-  /** Processes one entry of the task history, in order. A repeated entry for a full snapshot only restarts the count of deltas. */
+  /**
+   * Processes one entry of the task history. Entries MUST come in order. A repeated entry for a full snapshot only restarts the count of
+   * deltas.
+   */
   note(result: TaskResult): void {
     const { kind, ok, cluster, taskId, summary } = result;
     const growth = this.#growths.get(cluster);

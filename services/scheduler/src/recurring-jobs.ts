@@ -22,7 +22,9 @@ export interface RecurringJob {
   onReadError?: (error: unknown) => void;
 }
 
-/** The minimum delay before a garbage collection retries objects that it could not delete. A longer grace period replaces it. */
+/**
+ * The minimum delay before a garbage collection retries objects that it could not delete. A longer retention grace period is used instead.
+ */
 const GC_RETRY_MS_MIN = 60_000;
 /** How long the scheduler waits for a watcher to request the first full snapshot of a new cluster. */
 const FIRST_FULL_WAIT_MS = 20_000;

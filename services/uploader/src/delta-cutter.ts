@@ -44,7 +44,7 @@ export interface CutOptions {
   /** The position from which to continue. If no upload was ever recorded, it is undefined, and conversion begins at the first `start`. */
   from: CutPosition | undefined;
   events: AsyncIterable<EventRead>;
-  /** The size limit of a delta. It is finished before the event that would exceed the limit. A larger event gets a delta to itself. */
+  /** The size limit of a delta. A delta ends before the event that would exceed it. A larger event gets a delta to itself. */
   deltaObjectBytesMax: number;
   /** Determines the compression and the names of the objects. The caller encrypts the objects when it uploads them. */
   packing?: Packing;

@@ -21,7 +21,7 @@ export const TOUCH_EVERY_MS = 20_000;
  * the clocks of hosts that share a volume may differ by minutes.
  */
 const SILENCE_MS_MAX = 10 * 60_000;
-/** The same limit for older etcd-ops versions, which never touch their directories. It is longer than the longest upload. */
+/** Replaces `SILENCE_MS_MAX` for older etcd-ops versions, which never touch their directories. It is longer than the longest upload. */
 const OLD_SILENCE_MS_MAX = 24 * 3_600_000;
 
 const DIRECTORY_NAME = /^uploader-(?<namespace>[0-9a-f]{12})-(?<pid>\d+)-(?<startedMs>\d+)-[0-9a-f-]+$/;

@@ -19,7 +19,10 @@ import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { Spool } from './spool.ts';
 import { takeSnapshot, type SnapshotSource, type TakeSnapshotOptions } from './take-snapshot.ts';
 
-/** A compressed copy is spooled only up to this fraction of the snapshot's size. Other snapshots are compressed during the upload. */
+/**
+ * A compressed copy is spooled only if it is at most this fraction of the snapshot's size. Other snapshots are compressed during the
+ * upload.
+ */
 const PACKED_SHARE_MAX = 0.25;
 
 export interface SpoolFullOptions extends TakeSnapshotOptions {

@@ -48,7 +48,7 @@ const OPENING_MS_MAX = 1_000;
 const RENEWAL_PACE_MS = 1_000;
 /** Minimum interval between low-priority jobs, which can wait until all captures have started. */
 const LOW_PRIORITY_PACE_MS = 250;
-/** The minimum interval between two checks for changed etcd users, across all clusters. Each of 333 clusters is checked every 7 s. */
+/** The minimum interval between two checks for changed etcd users, across all clusters. With 333, each is checked every 7 s. */
 const AUTH_PACE_MS = 20;
 /** Minimum interval between two routine queries of a cluster's revision or members. A thousand clusters need one query every 11 ms. */
 const POLL_PACE_MS = 8;

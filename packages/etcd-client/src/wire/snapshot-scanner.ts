@@ -178,7 +178,7 @@ export class SnapshotScanner {
 
   #beginFieldBytes(length: number, isBlob: boolean): void {
     if (isBlob) {
-      // Protobuf would use the last value of a repeated field, but the first blob has already been passed on.
+      // Protobuf would use the last value of a field that occurs twice, but the first blob has already been passed on.
       if (this.#blobSeen) throw malformed('it has two blob fields');
       this.#blobSeen = true;
       this.lastBlobBytes = length;

@@ -35,7 +35,8 @@ export async function compareChain(
   const compared = await orError(async (): Promise<ChainComparison> => {
     using member = new EtcdMember(endpoint, etcdAccess(spec));
     const call = { timeoutMs: TIMEOUT_MS, signal: responseTimeout(3 * TIMEOUT_MS) };
-    // The read is linearizable and follows the listing of the store, so the same cluster has reached every backed-up revision.
+    // The read is linearizable and follows the listing of the store. So if the backups are from this cluster, even a lagging member has
+    // reached every backed-up revision.
     const ahead = (await member.linearizableRead(call)).revision - chain.revision;
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
     const rows = await compareHistory(member, chain, call);

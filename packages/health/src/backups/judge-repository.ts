@@ -52,7 +52,7 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
   for (const facts of backups.differingStandbys ?? []) problems.push({ id: 'standby-differs', facts });
   const recipients = lockedOutRecipients(backups);
   if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
-  // The next full snapshot fixes both problems, so differing recipients in `cluster.json` are not reported in addition.
+  // After a change of the recipients, the next full snapshot fixes both problems, so `recipients-differ` is not reported too.
   else if (backups.differingHost !== undefined) {
     problems.push({ id: 'recipients-differ', facts: { host: backups.differingHost } });
   }

@@ -84,7 +84,7 @@ export async function findEntryPoints(
   // Another cluster at the endpoints is given up only for a recorded one that is alive. Silent endpoints are given up for any answer.
   if (foreignLinks.length > 0 ? !isRecordedClusterAlive : fallbackLinks.length === 0) return { links: given, recorded };
   const kept = given
-    // Drop a silent loopback address that is not one of this host's. A daemon on another host has recorded it.
+    // Drop a silent loopback address that is not one of this host's endpoints. A daemon on another host has recorded it.
     .filter(
       ({ facts }) => facts.status !== undefined || !dialsOwnHost(facts.endpoint) || isAmong(facts.endpoint, localUrls),
     )

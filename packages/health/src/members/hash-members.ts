@@ -66,7 +66,7 @@ function hashingOrder(members: readonly MemberFacts[]): MemberFacts[] {
   return first === undefined ? [] : [...new Set([first, ...voters, ...members])];
 }
 
-/** Moves the leader to the end of the hashing order, because all writes wait while it hashes, unless the revisions differ. */
+/** Unless the members' revisions differ, moves the leader to the end of the hashing order, because all writes wait while it hashes. */
 function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[] {
   if (ordered.some((one) => ordered.some((other) => revisionsDiffer(one, other)))) return ordered;
   // Followers come first, then the leader, then members that served no read. Learners are left out.

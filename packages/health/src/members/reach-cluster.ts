@@ -24,7 +24,7 @@ const RECORD_MS = 5_000;
 /** The timeout for a member to respond. A slower member is not used as an endpoint. The value allows for a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
-/** Returns the cluster id and members that were recorded with the backups, or undefined if there are none or the store fails. */
+/** Returns the cluster id and members recorded with the backups, or undefined if there are none or the store fails or is too slow. */
 export async function tryReadRecordedCluster(
   store: ObjectStore,
   cluster: string,

@@ -199,7 +199,8 @@ export class MemberReader implements Disposable {
     const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await this.#readList(ordered, call);
     const listed = isEtcdOpsError(list) ? [] : list;
     const links = await this.#locate(listed, ordered, { ask, call });
-    // Step 3: query the recorded members that the list omits. A founder that restarts without data keeps the ID, but lists only itself.
+    // Step 3: query the recorded members that the list omits. If the member that founded a cluster restarts without its data, it keeps the
+    // cluster ID, but lists only itself.
     const knownCluster = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
     const unlisted = await Promise.all(
       recordedUrls(knownCluster ? unlistedMajority(knownCluster, listed) : [], this.#access).map(ask),

@@ -52,7 +52,10 @@ function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   return since === undefined ? [] : [{ id: 'retention-stands', since, facts: {} }];
 }
 
-/** Reports the secondary stores to which copying is overdue. A store with a recorded copy failure is left to that failure. */
+/**
+ * Reports the secondary stores to which copying is overdue. A store with a recorded copy failure is skipped, because that failure is
+ * reported instead.
+ */
 function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { destinations = [], failures } = report;
   return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
@@ -83,7 +86,10 @@ function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: 
   return Math.min(msOf(full.at), (tick && schedule.next(tick)) ?? Infinity);
 }
 
-/** Estimates when the first delta after `time` was uploaded, assuming steady writes since etcd was last idle, or returns Infinity. */
+/**
+ * Estimates when the first delta after `time` was uploaded, assuming steady writes since etcd was last idle. Returns Infinity if there is
+ * no such delta.
+ */
 function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;

@@ -4,7 +4,10 @@ import { decryptValue, encryptValue, type EncryptionKey } from './ciphers.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import { resourceNamed } from '../objects/resources.ts';
 
-/** How a value is stored: with a local key, `plain` (the `identity` provider), or by a `kms` plugin that only the API server calls. */
+/**
+ * How a value is encrypted: with a local key, not at all (`plain`, the `identity` provider), or by a `kms` plugin, which only the API
+ * server can call.
+ */
 export type Transformer = EncryptionKey | 'plain' | 'kms';
 
 /** An entry of `resources` in an EncryptionConfiguration, with one transformer for each key. The first transformer is used for writing. */

@@ -57,7 +57,7 @@ export function timestampOf(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-/** Returns a pod's grace period, or 0 if it is finished or unscheduled. Source: CheckGracefulDelete in pkg/registry/core/pod. */
+/** Returns a pod's grace period, or 0 if it is finished or unscheduled. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod. */
 function graceSecondsOf(pod: JsonObject): number {
   const hasEnded = ['Succeeded', 'Failed'].includes(textIn(fieldAt(pod, 'status', 'phase')));
   if (hasEnded || textIn(fieldAt(pod, 'spec', 'nodeName')) === '') return 0;

@@ -86,7 +86,8 @@ export function changedFields(before: JsonObject, after: JsonObject): FieldChang
   return (withoutByproducts.length === 0 ? all : withoutByproducts)
     .toSorted((left, right) => sortRank(left) - sortRank(right))
     .map((change) =>
-      // For a Secret, report only the paths. That applies to annotations too, because they may contain a copy of its data.
+      // For a Secret, report only the paths of changed fields. That applies to annotations too, because they may contain a copy of its
+      // data.
       after['kind'] === 'Secret' ? { path: change.path } : change,
     );
 }

@@ -45,7 +45,9 @@ export interface RepositoryLeaseOptions {
   facts: () => WriterFacts;
   ttlMs: () => number;
   clock: Clock;
-  /** Called when the store rejects this installation's writer record. Without it, other daemons and fleets cannot detect this one. */
+  /**
+   * Called when the store rejects this installation's writer record. Without the record, other daemons and fleets cannot detect this one.
+   */
   onProblem?: (reason: string) => void;
   monotonicMs?: () => number;
 }

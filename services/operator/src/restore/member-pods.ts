@@ -59,7 +59,10 @@ export class MemberPods {
     return undefined;
   }
 
-  /** Returns why the API server would refuse to recreate the running pods. A new admission rule applies only to new pods. */
+  /**
+   * Returns why the API server would refuse to recreate the pods. They may still be running, because a new admission rule applies only to
+   * new pods.
+   */
   async refusal(): Promise<string | undefined> {
     const why = await this.#create(this.#podNames[0]!, '?dryRun=All');
     // Ignore an exhausted resource quota. The running pods still count against the quota, and will release their share when they stop.

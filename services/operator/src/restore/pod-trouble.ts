@@ -48,7 +48,7 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
   return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logHint}`;
 }
 
-/** Returns whether an admission rule has rejected a request permanently. An exhausted quota becomes free when other pods end. */
+/** Returns whether an admission rule has rejected a request permanently. An exhausted quota is temporary: it frees up as pods end. */
 export function isRefusedForGood(message: string): boolean {
   return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);
 }

@@ -106,7 +106,10 @@ function createTokenCheck(options: ServerOptions): Admit {
   };
 }
 
-/** Returns the repository that a task's Jobs may read. `restore.source` is checked again, because its EtcdStore may have changed. */
+/**
+ * Returns the repository that a task's Jobs may read. The permission to read `restore.source` is checked again, because its EtcdStore may
+ * have changed since the approval.
+ */
 async function servedRepository(task: EtcdTask, options: ServerOptions): Promise<Repository | undefined> {
   const { backupName: name = '', restore } = task.spec;
   if (restore?.source === undefined) {

@@ -76,7 +76,10 @@ export function accessSecretName({ metadata }: EtcdTask): string {
   return `etcd-ops-restore-${metadata.uid}`;
 }
 
-/** Returns the id in the names of a task's Jobs and folders. It changes with the plan, so that data of an earlier plan is never reused. */
+/**
+ * Returns the id in the names of a task's Jobs and folders. It changes when the task is planned again, so that data of an earlier plan is
+ * never reused.
+ */
 export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }

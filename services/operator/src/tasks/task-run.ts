@@ -78,7 +78,10 @@ function outcomeText({ metadata: { namespace, name }, spec }: EtcdTask, phase: s
 
 export interface TaskSurroundings {
   operator: Operator;
-  /** Returns the spec of the task's EtcdBackup. Throws TaskWaits while that is missing, not accepted, or unknown to the restorer. */
+  /**
+   * Returns the cluster spec of the task's EtcdBackup. Throws TaskWaits while the EtcdBackup is missing, not accepted, or unknown to the
+   * restorer.
+   */
   cluster: () => ClusterSpec;
   /** The etcd members that were most recently reported for the task's EtcdBackup. The list is empty if the members are unknown. */
   reportedMembers: () => EtcdFacts['members'];

@@ -10,7 +10,7 @@ import { removeOldData } from './old-data.ts';
 import { openServedStore } from './served-store.ts';
 import { VOLUME_FULL } from './volume-report.ts';
 
-/** Runs `etcd-ops service volume-job`: one step of a restore on one member's volume. Its last line is shown in the task's status. */
+/** Runs `etcd-ops service volume-job`: one step of a restore on one member's volume. The task's status shows its last output line. */
 export async function runVolumeJob(): Promise<never> {
   const stop = new AbortController();
   listenForSignals({ onDrain: () => stop.abort(), onForce: (_, exitCode) => exitProcess(exitCode) });

@@ -84,7 +84,8 @@ export class ReadSessions implements AsyncDisposable {
     const session = { name, read, isKept: name !== 'view' };
     this.#sessions.set(id, session);
     const first = await this.page(id, 0);
-    // Keep the reply to a modification. After a slow request, the client can then ask on `next` for the result without repeating it.
+    // Keep the reply to a modification. After a slow request, the client can then ask on `next` for the result, without repeating the
+    // modification.
     session.isKept ||= isChange;
     return first;
   }

@@ -98,7 +98,7 @@ export class DeletionReview {
     this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
   }
 
-  /** Reviews a delta. Call it after the upload, but before the position is recorded, so that a crash causes it to be repeated. */
+  /** Reviews a delta. Call it after the upload, but before the position is recorded, so that the review is repeated after a crash. */
   async review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context } = this.#options;
     try {

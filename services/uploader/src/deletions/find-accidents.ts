@@ -203,7 +203,7 @@ class AccidentFinder {
     };
   }
 
-  /** Reports an uninstalled Helm release. `what` gets the generic value `keys`, because schedulers of 0.3 reject unknown values. */
+  /** Reports an uninstalled Helm release. `what` gets the generic value `keys`, because etcd-ops 0.3 schedulers reject unknown values. */
   #releaseAccident(
     { id, revision, time, removals }: ListedDeletion,
     record: SummaryRemoval,

@@ -83,7 +83,10 @@ export async function weighAccident(
   };
 }
 
-/** Reads a terminating namespace's contents from the cluster, because the delta with its mark does not have their deletion yet. */
+/**
+ * Reads a terminating namespace's contents from the cluster, because the delta with its deletionTimestamp does not contain their deletion
+ * yet.
+ */
 async function readNamespaceContent(
   cluster: ClusterReads,
   { registry, name, revision }: { registry: string; name: string; revision: number },

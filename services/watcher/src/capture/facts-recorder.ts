@@ -26,7 +26,10 @@ const PERIOD_MS_MAX = 10_000;
 const IDLE_MS_MAX = 300_000;
 /** In an idle cluster, the first sample is delayed by one to two times this value, because a starting capture has more urgent requests. */
 const FIRST_SAMPLE_MS = 5_000;
-/** A sample is uploaded after a growth by this fraction plus 1 MiB. That keeps a restored database within 25 % of the member's size. */
+/**
+ * A sample is uploaded when the database file has grown by this fraction plus 1 MiB. That keeps the size of a restored database within 25 %
+ * of the member's.
+ */
 const GROWTH_SHARE = 0.1;
 /** The timeout for taking and for uploading the final sample. It is short, because an outage of etcd or the store may end the watch. */
 const END_TIMEOUT_MS = 1_500;

@@ -51,7 +51,7 @@ export interface PublisherOptions {
   /** True for etcd versions that can lose delete events when a watch reads past revisions. Each such batch is then checked. */
   guardBacklogs: boolean;
   clock: Clock;
-  /** Aborted when this process will not connect again. After the watch has ended, the publisher then waits for pending lease TTLs. */
+  /** Aborted when this process will not reconnect to etcd. The publisher then waits for pending lease TTLs after the watch ends. */
   stopping?: AbortSignal;
   /** Called once, before the first message. It throws if this daemon or fleet may not write to the repository. */
   admit?: () => Promise<void>;

@@ -36,7 +36,7 @@ export interface Spread {
   released: () => void;
   /** Returns whether the owner should release the cluster, because other watchers own fewer clusters. */
   mustYield: () => boolean;
-  /** Returns whether the owner should hand the cluster over, because it is missing a file that another watcher has. */
+  /** Returns whether the owner should hand the cluster over, because it lacks a file that the cluster needs and another watcher has. */
   mustGiveUp?: () => boolean;
   /** Returns the time until the next attempt, or undefined if `onFree` will report when to try. */
   delayMs: () => number | undefined;

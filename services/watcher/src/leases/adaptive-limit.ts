@@ -1,4 +1,7 @@
-/** A generation ends after this many responses or this time. The baseline is then measured again, because the load changes. */
+/**
+ * A generation ends after this many responses or this time. The baseline latency is then measured again, because the network and etcd's
+ * load change.
+ */
 const GENERATION_ANSWERS = 2_000;
 const GENERATION_MS = 10_000;
 /** Latencies are averaged over rounds of at least this many responses. On a busy machine, single latencies vary by a factor of 100. */
@@ -7,7 +10,7 @@ const ROUND_ANSWERS_MIN = 8;
 const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
 const BACKOFF_FACTOR = 0.7;
-/** A limit below 1 is the fraction of time that may be spent on requests, which are then sent one at a time, with pauses. */
+/** A concurrency limit below 1 is the fraction of time that may be spent on requests, which are then sent singly, with pauses. */
 const LIMIT_MIN = 0.01;
 /** A limit below 1 grows by this factor after each fast round. */
 const RECOVERY_FACTOR = 1.5;

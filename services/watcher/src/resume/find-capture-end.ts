@@ -39,7 +39,7 @@ export interface CaptureEnd {
 
 type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'writer' | 'signal'>;
 
-/** The attempts to read a consistent state. The uploader trims the stream at the same time, so it may change between two reads. */
+/** The attempts to read a consistent state. The uploader trims the stream at the same time, so the state may change between two reads. */
 const ATTEMPTS_MAX = 5;
 
 /**

@@ -36,7 +36,9 @@ export interface AuthFollowerOptions {
 
 /** On etcd 3.4, a check for changed users has to read all of etcd's metrics, so it runs only once in this many poll intervals. */
 const POLLS_PER_METRICS = 3;
-/** After etcd has denied a check, this many poll intervals are skipped. Even a denied check causes a raft proposal and a log line. */
+/**
+ * After etcd has denied a check, this many poll intervals are skipped. Even a denied check causes a raft proposal and a line in etcd's log.
+ */
 const POLLS_PER_REFUSAL = 20;
 /** Maximum delay between full snapshots while users keep changing. A failed snapshot is also requested again after this time. */
 const FULL_PAUSE_MS_MAX = 300_000;

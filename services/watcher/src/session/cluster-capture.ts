@@ -35,7 +35,7 @@ export interface ClusterCaptureOptions {
   /** Limits how many captures of this process start at the same time. */
   slots: OpeningSlots;
   budget: MemoryBudget;
-  /** The rate limiters of all clusters: `later` for low-priority work, `authPace` for status requests, `pollPace` for other polls. */
+  /** All clusters share these limiters: `later` for low-priority work, `authPace` for status requests, `pollPace` for other polls. */
   later: Pace;
   authPace: Pace;
   authAnswers: AuthAnswers;

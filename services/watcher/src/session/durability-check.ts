@@ -116,7 +116,7 @@ interface Poll {
   cut: string | undefined;
 }
 
-/** Returns whether there were events to upload and a delta task has succeeded since, but the uploaded position has not moved. */
+/** Returns whether the previous poll found events to upload and a delta task has succeeded since, but the position has not moved. */
 function isStuck(before: Poll, { durable, cut: lastDeltaAt }: Poll): boolean {
   const hasNewDelta = lastDeltaAt !== undefined && lastDeltaAt !== before.cut;
   const isUnmoved = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;
