@@ -32,12 +32,12 @@ function compare(
   const [oldParts, newParts] = [partsOf(before), partsOf(after)];
   // If either value has no parts, the two are compared as a whole.
   if (oldParts === undefined || newParts === undefined) {
-    const [left, right] = [shortText(before), shortText(after)];
+    const [left, right] = [textOf(before), textOf(after)];
     if (left !== right) {
       changes.push({
         path,
-        ...(left === undefined ? {} : { before: left }),
-        ...(right === undefined ? {} : { after: right }),
+        ...(left === undefined ? {} : { before: shortened(left) }),
+        ...(right === undefined ? {} : { after: shortened(right) }),
       });
     }
     return;
@@ -70,11 +70,13 @@ function withoutName(item: JsonValue): JsonValue {
   return only === 'value' && others.length === 0 ? rest['value']! : rest;
 }
 
-function shortText(value: JsonValue | undefined): string | undefined {
+function textOf(value: JsonValue | undefined): string | undefined {
   if (value === undefined) return undefined;
-  const text =
-    typeof value === 'string'
-      ? value
-      : JSON.stringify(value, (_name, one: unknown) => (typeof one === 'bigint' ? String(one) : one));
+  return typeof value === 'string'
+    ? value
+    : JSON.stringify(value, (_name, one: unknown) => (typeof one === 'bigint' ? String(one) : one));
+}
+
+function shortened(text: string): string {
   return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
 }
