@@ -24,7 +24,7 @@ export function compareListings(before: readonly ObjectInfo[], now: readonly Obj
   }
   const [goneKinds, addedKinds] = [kindsOf(gone), kindsOf([...added.keys()])];
   const hasLoss = BACKUP_KINDS.some((kind) => goneKinds.has(kind));
-  // New deltas are routine if they fit in. Any other new backup is unusual.
+  // New deltas are routine if they fit in. Any other new backup is unusual. Deltas have their own folder, so the two never mix.
   const hasOddAddition = addedKinds.has('delta')
     ? !areDeltasExpected(added, now)
     : BACKUP_KINDS.some((kind) => addedKinds.has(kind));
