@@ -15,13 +15,13 @@ const spec = (name: string, endpoint = 'http://a:1'): ClusterSpec =>
 class TestSource implements SpecSource {
   specs = new Map<string, ClusterSpec | EtcdOpsError>();
   broken = false;
-  #onChange: (() => void) | undefined;
+  #onChange: ((key?: string) => void) | undefined;
 
   list(): Promise<Map<string, ClusterSpec | EtcdOpsError>> {
     return this.broken ? Promise.reject(new Error('no bus')) : Promise.resolve(new Map(this.specs));
   }
 
-  watch(onChange: () => void, signal: AbortSignal): Promise<void> {
+  watch(onChange: (key?: string) => void, signal: AbortSignal): Promise<void> {
     this.#onChange = onChange;
     return new Promise((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
   }
@@ -31,8 +31,8 @@ class TestSource implements SpecSource {
     this.#onChange?.();
   }
 
-  notify(): void {
-    this.#onChange?.();
+  notify(key?: string): void {
+    this.#onChange?.(key);
   }
 }
 
@@ -96,6 +96,27 @@ describe('ClusterRegistry', () => {
     stop.abort();
     await running;
   });
+
+  it.for(['all specs', 'one spec'])(
+    'forgets a deleted spec that was never readable, when it reads %s',
+    async (reads) => {
+      const source = new TestSource();
+      const clock = new ManualClock();
+      const read: SpecSource['read'] = async (name) => ({ name, spec: source.specs.get(name) ?? 'gone' });
+      const registry = new ClusterRegistry({ source: Object.assign(source, { read }), logger, clock });
+      source.specs.set('a', new EtcdOpsError('BUS_VERSION_UNKNOWN', { message: 'The spec has version 2' }));
+      const stop = new AbortController();
+      const running = registry.run(stop.signal);
+      await clock.advance(0);
+      expect(registry.unreadable).toBe(1);
+      source.specs.delete('a');
+      source.notify(reads === 'one spec' ? 'a' : undefined);
+      await clock.advance(0);
+      expect(registry.unreadable).toBe(0);
+      stop.abort();
+      await running;
+    },
+  );
 });
 
 describe('runClusterJobs', () => {

@@ -103,6 +103,10 @@ export class ClusterRegistry {
     for (const [name, spec] of this.#specs) {
       if (!found.has(name)) this.#remove(spec);
     }
+    // A spec that was never readable is not in `#specs`.
+    for (const name of this.#unreadable) {
+      if (!found.has(name)) this.#unreadable.delete(name);
+    }
     for (const [name, spec] of found) {
       if (isEtcdOpsError(spec)) this.#noteUnreadable(name, spec);
       else this.#put(spec);
@@ -171,6 +175,7 @@ export class ClusterRegistry {
         if (isEtcdOpsError(spec)) this.#noteUnreadable(name, spec);
         else if (spec !== 'gone') this.#put(spec);
         else if (known !== undefined) this.#remove(known);
+        else this.#unreadable.delete(name);
       }
     }
   }
