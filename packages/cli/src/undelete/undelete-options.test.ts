@@ -65,3 +65,12 @@ test.for([
   const request = rollbackRequestOf(await parsed(rollback, ['etcd-ops', 'rollback', ...line.split(' ')]), []);
   expect([request, request.withoutPin]).toMatchObject([wanted, undefined]);
 });
+
+test.for([
+  ['--namespace shop', ['/a'], /selected in more than one way/],
+  ['--prefix /a/ --kind pod', [], /selected in more than one way/],
+  ['--overwrite', [], /Nothing is selected/],
+] as const)('undelete %s with the keys %j is refused with its own mistake', async ([line, keys, message]) => {
+  const options = await parsed(undelete, ['etcd-ops', 'undelete', ...line.split(' ')]);
+  expect(() => undeleteRequestOf(options, keys)).toThrow(message);
+});

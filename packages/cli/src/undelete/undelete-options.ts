@@ -19,9 +19,8 @@ export function undeleteRequestOf(options: UndeleteCommandOptions, words: readon
   const selectionMethods = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter(
     (way) => way !== undefined,
   );
-  if (selectionMethods.length > 1 || (selectionMethods.length === 0 && Object.keys(deletions).length === 0)) {
-    throw ambiguousSelection();
-  }
+  if (selectionMethods.length > 1) throw mixedSelection();
+  if (selectionMethods.length === 0 && Object.keys(deletions).length === 0) throw missingSelection();
   return { ...sharedRequestOf(options, words, Object.keys(undeleteOptionsShape)), ...deletions };
 }
 
@@ -63,7 +62,22 @@ export function unknownValue(flag: string, word: string, values: readonly string
   ]);
 }
 
-function ambiguousSelection(): UsageError {
+function mixedSelection(): UsageError {
+  return new UsageError([
+    {
+      message: {
+        en: 'The keys to undelete are selected in more than one way',
+        zh: '同时使用了多种方式来选择要恢复的 key',
+      },
+      remedy: {
+        en: 'Use only one of these: keys, --prefix P, or the flags that select objects (--namespace, --kind, --object-name and --selector).',
+        zh: '请只使用其中一种：key、--prefix P，或用于选择对象的参数（--namespace、--kind、--object-name、--selector）。',
+      },
+    },
+  ]);
+}
+
+function missingSelection(): UsageError {
   return new UsageError([
     {
       message: { en: 'Nothing is selected to undelete', zh: '未明确要恢复的内容' },
