@@ -92,8 +92,15 @@ function matchesAddress(host: string, entries: readonly string[]): boolean {
     const [first = '', last = first] = address.split('-');
     if (isIP(first) !== version || isIP(last) !== version) continue;
     const family = version === 4 ? 'ipv4' : 'ipv6';
-    if (length === undefined) list.addRange(first, last, family);
-    else if (/^\d{1,3}$/.test(length) && Number(length) <= BITS[version]) list.addSubnet(first, Number(length), family);
+    if (length === undefined) {
+      try {
+        list.addRange(first, last, family);
+      } catch {
+        // Node rejects a reversed range. It matches nothing, like any other invalid entry.
+      }
+    } else if (/^\d{1,3}$/.test(length) && Number(length) <= BITS[version]) {
+      list.addSubnet(first, Number(length), family);
+    }
   }
   return list.check(host, version === 4 ? 'ipv4' : 'ipv6');
 }
