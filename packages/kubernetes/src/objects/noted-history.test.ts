@@ -95,6 +95,16 @@ test('an undeleted object does not name its creator, and a new one of the same n
   expect(await lastManagers({ ...created('a', 3_600), isTimeClose: false })).toEqual(['kubectl-create']);
 });
 
+test('an object that is created again is not compared with the deleted one', async () => {
+  const other = (version: number) => ({ ...entry(version, { metadata: {} }), key: Buffer.from(`${key.toString()}-2`) });
+  const deleted = { revision: 2, key, put: undefined, storedBytes: 0, isTimeClose: true };
+  // The update of the other object makes the history read the earlier writes, which include the deleted object.
+  const notes = await notesOf([deleted, other(2), deployment(1, 5, 'b', [CREATED])], {
+    earlier: () => [deployment(1, 3, 'a', [CREATED]), other(1)],
+  });
+  expect(notes.at(-1)).toEqual({ managers: ['kubectl-create'] });
+});
+
 test('the note of a Secret has no value', async () => {
   const secret = (version: number, password: string) =>
     entry(version, { kind: 'Secret', metadata: {}, data: { password } });

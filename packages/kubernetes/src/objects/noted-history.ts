@@ -48,7 +48,8 @@ export async function* notedHistory(
   let { earlier: unreadEarlierWrites } = options;
   for await (const entry of entries) {
     const { key, put } = entry;
-    let before = lastObjects.get(key);
+    // A creation has no previous value, although `fallBackOn` may have cached that of a deleted object.
+    let before = put?.version === 1 ? undefined : lastObjects.get(key);
     const after = lastObjects.set(entry);
     if (after === undefined || put === undefined) {
       yield entry;
