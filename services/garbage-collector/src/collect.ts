@@ -49,6 +49,8 @@ export interface CollectReport {
   blocked?: { since: string; fulls: number; by: string };
   /** The objects that the store refused to delete, in this run or a recent one. A later run tries to delete them again. */
   refused: { count: number; problems: { key: string; problem: string }[] };
+  /** The number of deletions that the store refused in this run. It is not recorded, and `refused.problems` lists only the first few. */
+  refusals: number;
   /** The revision ranges that can no longer be restored after all planned deletions are done. */
   lost: ReturnType<typeof describeLostRange>[];
   /** The number of temporary files and partial uploads of crashed processes that were removed. */
@@ -104,7 +106,7 @@ export async function collectGarbage(options: CollectOptions): Promise<CollectRe
 
 /** Returns the summary for the task history. It leaves out the list of kept objects, which only a preview needs. */
 export function summarizeCollection(report: CollectReport) {
-  const { kept, changed: _, ...rest } = report;
+  const { kept, changed: _changed, refusals: _refusals, ...rest } = report;
   return { ...rest, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } };
 }
 
@@ -141,6 +143,7 @@ function buildReport({ plan, stage, losses }: Collection, done: CollectionReport
       count: stage.refused.length + problems.length + (done?.untried ?? 0),
       problems: problems.slice(0, SHOWN_MAX),
     },
+    refusals: problems.length,
     lost: losses.lost.slice(-SHOWN_MAX).map(describeLostRange),
     swept: done?.swept ?? 0,
     changed:

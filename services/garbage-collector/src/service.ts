@@ -263,14 +263,14 @@ export function createGcMetrics(metrics: Metrics) {
   };
 }
 
-function updateMetrics(metrics: GcMetrics, cluster: string, report: CollectReport): void {
+export function updateMetrics(metrics: GcMetrics, cluster: string, report: CollectReport): void {
   for (const kind of KINDS) metrics.kept.set({ cluster, kind }, report.kept.byKind[kind] ?? 0);
-  const { marked, waiting, held, refused, swept } = report;
+  const { marked, waiting, held, refused, refusals, swept } = report;
   metrics.pending.set({ cluster, stage: 'marked' }, marked.count);
   metrics.pending.set({ cluster, stage: 'waiting' }, waiting);
   metrics.pending.set({ cluster, stage: 'held' }, held);
   metrics.pending.set({ cluster, stage: 'refused' }, refused.count);
-  metrics.refused.add({ cluster }, refused.problems.length);
+  metrics.refused.add({ cluster }, refusals);
   metrics.swept.add({ cluster }, swept);
 }
 
