@@ -26,7 +26,10 @@ export class LeaseAdmin {
     this.#owners = owners;
   }
 
-  /** Returns the leases that expire first, as they were at the time `asOf`. */
+  /**
+   * Returns up to `LEASES_MAX` leases, sorted by expiry, as they were at the time `asOf`. If there are more, these are the ones that expire
+   * first only if the leader responds. etcd sorts its list by expiry, which a follower does not know (`Leases` in lease/lessor.go).
+   */
   async list(): Promise<LiveLeases> {
     const known = this.#listed;
     if (known !== undefined && performance.now() < known.untilMs) return await known.leases;

@@ -50,7 +50,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/leases',
       {
         config: { needs: 'see' },
-        schema: clusterAnswer('Lists the leases that will expire soonest, with their keys', liveLeasesSchema),
+        schema: clusterAnswer('Lists up to 500 leases with their keys, sorted by expiry', liveLeasesSchema),
       },
       async ({ params }) => await liveIn(clusters, params).leases.list(),
     );
