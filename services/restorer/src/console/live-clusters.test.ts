@@ -39,6 +39,42 @@ test('connects once for each credential, anew after a refused login, and not wit
   expect(events).toEqual(['open a:1', 'close a:1', 'open a:1', 'open b:1', 'close a:1', 'close b:1']);
 });
 
+test('a late refusal on a dropped connection leaves the new connection in use', async () => {
+  await using dir = tempDir();
+  await mkdir(dir.file('prod'));
+  await writeFile(dir.file('prod/endpoints'), 'a:1');
+  const [started, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const counts = { opened: 0, closed: 0 };
+  const clusters = new LiveClusters({
+    service,
+    credentials: dir.path,
+    open: async () => {
+      counts.opened++;
+      return {
+        answer: async (call) => {
+          if (call === 'state') return { answer: 1 };
+          if (call === 'leases') {
+            started.resolve();
+            await released.promise;
+          }
+          throw new EtcdOpsError('ETCD_AUTH', { message: 'wrong password' });
+        },
+        [Symbol.asyncDispose]: async () => void counts.closed++,
+      };
+    },
+  });
+  const ask = async (call: 'state' | 'users' | 'leases') => await clusters.answer({ cluster: 'prod', call }, signal);
+  const slow = ask('leases');
+  await started.promise;
+  await expect(ask('users')).rejects.toMatchObject({ code: 'ETCD_AUTH' });
+  await ask('state');
+  released.resolve();
+  await expect(slow).rejects.toMatchObject({ code: 'ETCD_AUTH' });
+  await ask('state');
+  await clusters[Symbol.asyncDispose]();
+  expect(counts).toEqual({ opened: 2, closed: 2 });
+});
+
 test('closes a connection that no page uses any more', async () => {
   vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] });
   try {

@@ -60,8 +60,10 @@ export class LiveClusters implements AsyncDisposable {
     try {
       return await (await connection.pages).answer(call, query, signal);
     } catch (error) {
-      // Drop the connection, because the password file may have changed.
-      if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#connections.delete(key);
+      // Drop the connection, because the password file may have changed. Another call may already have replaced it.
+      if (isEtcdOpsError(error, 'ETCD_AUTH') && this.#connections.get(key) === connection) {
+        this.#connections.delete(key);
+      }
       throw error;
     } finally {
       connection.running--;
