@@ -52,7 +52,7 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   const moved = plan.moveAside ? await moveBoth({ dataDir, walDir, stamp }) : [];
   try {
     const { report, freshness } = await restore(plan, oldLog.term, context);
-    // `moved` has the data directory first, and then a separate WAL directory.
+    // `moved` has the data directory first, and then a separate WAL directory. Without a data directory, `skimLog` finds no v2 keys.
     report.warnings.push(...v2Warnings(oldLog.v2Keys, { dataDir: moved[0]?.to ?? dataDir, walDir: moved[1]?.to }));
     await giveMembersTo(owner, plan.members.members, parents);
     const planWarnings = plan.warnings.filter((warning) => warning instanceof Warning);
