@@ -107,6 +107,7 @@ function truthsOfHosts(hosts: readonly Host[], members: number): Truth[] {
     // A possible clone writes nothing to the bucket, so the workstation sees only that the uploads have stopped.
     ...(hosts.some((host) => host.isWaitingAsClone) ? [{ ids: ['no-daemon'], machine: 'workstation' }] : []),
     ...(members === 1 && hosts.some(({ isMemberDown }) => isMemberDown) ? [{ ids: OF_OUTAGE }] : []),
-    ...(isSkewed ? [{ ids: ['etcd.clock', 'store.clock', 'backup.clock'] }] : []),
+    // `check` says that it does not know the age of a full snapshot that is dated in the future (docs/operations/monitoring.md).
+    ...(isSkewed ? [{ ids: ['etcd.clock', 'store.clock', 'backup.clock', 'full-old', 'backup.full'] }] : []),
   ];
 }
