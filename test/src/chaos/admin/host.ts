@@ -83,15 +83,16 @@ export class Host implements AsyncDisposable {
   }
 
   /** Returns another machine with these settings, whose daemon backs up the same cluster. By default, it uses this host's member. */
-  async addPeer(own: Pick<HostOptions, 'name' | 'disk' | 'machine' | 'etcd' | 'keys' | 'httpPort'>): Promise<Host> {
+  async addPeer(
+    own: Pick<HostOptions, 'name' | 'disk' | 'machine' | 'etcd' | 'keys' | 'httpPort'>,
+    endpoint = (own.etcd ?? this.etcd).endpoint,
+  ): Promise<Host> {
     const peer = new Host({ ...this.#options, httpPort: 0, isQuiet: true, ...own }, own.etcd ?? this.etcd);
     await mkdir(peer.home, { recursive: true });
     const settings = await readFile(this.configFile, 'utf8');
     await writeFile(
       peer.configFile,
-      settings
-        .replace(join(this.home, '.local'), join(peer.home, '.local'))
-        .replace(this.etcd.endpoint, peer.etcd.endpoint),
+      settings.replace(join(this.home, '.local'), join(peer.home, '.local')).replace(this.etcd.endpoint, endpoint),
     );
     return peer;
   }

@@ -74,10 +74,12 @@ async function recreate(host: Host, random: Random, { hasVolume }: { hasVolume: 
 
 /** Stops the daemon for long enough that a standby with a wrong clock takes over. */
 async function failOver(stage: HostStage, random: Random): Promise<string> {
-  const { peers, owned, scratch, oracle, machines } = stage;
+  const { hosts, peers, owned, scratch, oracle, machines } = stage;
   const host = stage.active();
   const name = `peer-${peers.length + 1}`;
-  const peer = owned.use(await host.addPeer({ name, disk: scratch.file(name), machine: machines.add(name) }));
+  // A standby that finds a sole member on loopback takes itself for a clone, and does not announce itself.
+  const endpoint = hosts.length === 1 ? machines.advertisedUrlOf(host.etcd) : undefined;
+  const peer = owned.use(await host.addPeer({ name, disk: scratch.file(name), machine: machines.add(name) }, endpoint));
   peers.push(peer);
   const note = await skew(peer, oracle, random.integer(-SKEW_SECONDS_MAX, SKEW_SECONDS_MAX));
   peer.startDaemon();

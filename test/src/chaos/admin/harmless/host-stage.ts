@@ -43,6 +43,7 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
   if (exitCode !== 0) throw new Error(`init has ended with ${exitCode}:\n${stderr}`);
   host.startDaemon();
   await eventually(() => backlog.hasFull && host.role === 'active', WAIT);
+  const activeSinceMs = Date.now();
   const keyFile = scratch.file('key-of-the-team.txt');
   await writeFile(keyFile, site.safe.recoveryKey, { mode: 0o600 });
   for (let index = 1; index < count; index++) {
@@ -77,6 +78,7 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
     webhook,
     oracle: site.oracle,
     actsFromMs: 0,
+    pastTruths: [{ ids: ['no-daemon'], fromMs: 0, untilMs: activeSinceMs }],
     observers: [
       ...observersOn(ACTIVE, () => seatsOf([active()])),
       ...(count > 1 ? observersOn(STANDBY, () => seatsOf(all().filter((one) => one !== active()))) : []),
@@ -97,10 +99,12 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
 
 function truthsOfHosts(hosts: readonly Host[], members: number): Truth[] {
   const isSkewed = hosts.some(({ clockOffsetMs }) => Math.abs(clockOffsetMs) >= SKEW_MS_MAX - 2_000);
+  // The first host of a sole member reaches it on loopback, so as a standby it does not announce itself (docs/internals/FORMAT.md).
+  const announced = members === 1 ? hosts.slice(1) : hosts;
   // A handover is the normal work of a standby, so it is no problem until it is late. A host does not hand over to itself.
   const isHandedOver = hosts
     .filter(({ releasedMs }) => Date.now() - releasedMs < HANDOVER_MS)
-    .some((released) => hosts.some((other) => other !== released && other.role === 'standby'));
+    .some((released) => announced.some((other) => other !== released && other.role === 'standby'));
   return [
     ...(isHandedOver || hosts.some(({ role }) => role === 'active') ? [] : [{ ids: ['no-daemon'] }]),
     ...hosts.filter(({ role }) => role === 'paused').map(({ name }) => ({ ids: ['no-daemon'], machine: name })),

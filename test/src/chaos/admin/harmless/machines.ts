@@ -66,6 +66,11 @@ export class Machines {
     ];
   }
 
+  /** Returns the address at which other machines reach a member. */
+  advertisedUrlOf(etcd: TestEtcd): string {
+    return `https://${ETCD_NAME}:${new URL(etcd.endpoint).port}`;
+  }
+
   keysOf(etcd: TestEtcd): Keys {
     return new Keys(etcd, this.client, AGENT);
   }

@@ -82,7 +82,8 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
   } catch (error) {
     findings.push(`the round broke off: ${String(error)}`);
   }
-  const evidence = { ...(await survey.end()), duties };
+  const record = await survey.end();
+  const evidence = { ...record, truths: [...(stage.pastTruths ?? []), ...record.truths], duties };
   const end = hasHeartbeat(stage, Date.now() - SILENCE_MS) ? 'protected' : 'alarmed';
   const logs = await stage.end();
   const verdict = await stage.oracle.verdict();

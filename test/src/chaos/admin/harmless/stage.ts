@@ -3,7 +3,7 @@ import type { Webhook } from '../../../fixture/index.ts';
 import type { HealthViews } from '../../../observe/expect-healthy.ts';
 import type { Backlog } from '../../oracle/backlog.ts';
 import type { Oracle } from '../../oracle/oracle.ts';
-import type { Truth } from '../../oracle/reports.ts';
+import type { Period, Truth } from '../../oracle/reports.ts';
 import { DELTA_PERIOD_MS } from '../host.ts';
 import { UNSTORED_MS } from './limits.ts';
 import type { Observer } from './observers.ts';
@@ -21,6 +21,8 @@ export interface Stage {
   observers: Observer[];
   /** Harmless acts wait until this time. */
   actsFromMs: number;
+  /** The problems that ended during the set-up, which an observer may still report within its lag. */
+  pastTruths?: readonly (Truth & Period)[];
   /** Returns the problems that are true now, from what the drill has done and from the bucket. */
   truths(): Truth[];
   /** Returns the views that must show healthy backups after harmless acts. */
