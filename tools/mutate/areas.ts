@@ -309,7 +309,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/actions/src/undelete',
         'undo-sequence undo-preparation confirm-plan volumes/keep-volumes',
-        'choose-keys missing-keys read-back volumes/volume-access',
+        'choose-keys missing-keys read-back end-alarms volumes/volume-access',
         'api-server/api-planner api-server/api-writer api-server/served-cluster',
       ),
       ...inFolder(

@@ -141,3 +141,20 @@ test('a task that began before an edit of the retention does not record its spec
   await keepSpec(edited, options);
   expect(asked).toEqual(['get']);
 });
+
+test('the record says that its schedule is in use, except after a one-off backup', async () => {
+  await using dir = tempDir();
+  const store = new LocalStore(dir.path);
+  const began = { cluster: 'prod', clusterId: '1', createdAt: '2026-11-20T06:00:00.000Z' };
+  await store.put(KEY, encodeClusterRecord({ version: 1, kind: 'cluster', ...began }));
+  const bus = { jsm: async () => ({ streams: { info: async () => ({ state: { last_seq: 2 } }) } }) } as unknown as Bus;
+  const daily = spec('@daily');
+  using _current = vi.spyOn(Object.getPrototypeOf(clusterSpecs(bus)), 'get').mockResolvedValue({ value: daily });
+  const isScheduledAfter = async (task: { isOneOff?: boolean }) => {
+    await keepSpec(daily, { store, bus, ...task, clock: new ManualClock(1_000), logger, signal });
+    return decodeClusterRecord(await store.get(KEY)).specSource?.isScheduled;
+  };
+  expect(await isScheduledAfter({ isOneOff: true })).toBeUndefined();
+  expect(await isScheduledAfter({})).toBe(true);
+  expect(await isScheduledAfter({ isOneOff: true })).toBeUndefined();
+});

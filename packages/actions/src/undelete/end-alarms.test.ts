@@ -144,10 +144,36 @@ describe('the alarm of an earlier daemon', () => {
       expect(await alarm.isOpen()).toBe(isOpen);
     });
 
+    test('waits for each object that has no owner, until it exists and is not being deleted', async () => {
+      const world = new World('etcd', { 'configmaps/shop/settings': {} });
+      await world.backUp();
+      // Owners are known only for an object whose last write is in a delta.
+      world.objects.create({ 'configmaps/shop/generated': world.objects.ownedBy('configmaps/shop/settings') });
+      await world.backUp();
+      world.objects.delete('namespaces/shop');
+      await world.backUp();
+      const { review } = await raiseAlarm(world);
+      const waiting = { missing: '/registry/configmaps/shop/settings' };
+      world.objects.create({ 'namespaces/shop': {} });
+      expect(await review()).toEqual(waiting);
+      world.objects.create({ 'configmaps/shop/settings': { metadata: { finalizers: ['a.io/keep'] } } });
+      world.objects.delete('configmaps/shop/settings');
+      expect(await review()).toEqual(waiting);
+      world.objects.create({ 'configmaps/shop/settings': {} });
+      expect(await review()).toBe(true);
+    });
+
     test('stays open if another program has created its claim again', async () => {
       const alarm = await afterNamespace();
       alarm.world.objects.create({ 'namespaces/shop': {}, ...OBJECTS });
       expect(await alarm.review()).toEqual({ missing: '/registry/persistentvolumeclaims/shop/data' });
+    });
+
+    test('with a claim that was created again is ended by the printed command', async () => {
+      const alarm = await afterNamespace();
+      alarm.world.objects.create({ 'namespaces/shop': {}, ...OBJECTS });
+      await alarm.skip(alarm.printed);
+      expect(await alarm.isOpen()).toBe(false);
     });
   });
 });
