@@ -23,6 +23,7 @@ import { createLogger } from './logger.ts';
 const logger = createLogger({ level: 'silent', name: 'test' });
 const { signal } = new AbortController();
 const KEY = clusterRecordKey('prod');
+const bus = { jsm: async () => ({ streams: { info: async () => ({ state: { last_seq: 2 } }) } }) } as unknown as Bus;
 const spec = (schedule: string) =>
   clusterSpecSchema.parse({
     version: 1,
@@ -38,6 +39,14 @@ const done = (summary: KeptSpec): LastDone => ({
   ok: true,
   summary: { ...summary },
 });
+
+/** Returns a store whose cluster record has no configuration yet. */
+async function storeWithRecord(path: string): Promise<LocalStore> {
+  const store = new LocalStore(path);
+  const began = { cluster: 'prod', clusterId: '1', createdAt: '2026-11-20T06:00:00.000Z' };
+  await store.put(KEY, encodeClusterRecord({ version: 1, kind: 'cluster', ...began }));
+  return store;
+}
 
 /** A store that counts what it is asked. */
 function counting(store: LocalStore, refuse?: EtcdOpsError): { store: ObjectStore; asked: string[] } {
@@ -94,9 +103,7 @@ test('the configuration is stored when it has changed, and otherwise there is no
 
 test('the configuration of a stale full replaces none, and is stored only if there is none', async () => {
   await using dir = tempDir();
-  const store = new LocalStore(dir.path);
-  const began = { cluster: 'prod', clusterId: '1', createdAt: '2026-11-20T06:00:00.000Z' };
-  await store.put(KEY, encodeClusterRecord({ version: 1, kind: 'cluster', ...began }));
+  const store = await storeWithRecord(dir.path);
   const kept = async (one: ClusterSpec, isStale: boolean) => {
     await keepSpec(one, { store, isStale, clock: new ManualClock(1_000), logger, signal });
     return decodeClusterRecord(await store.get(KEY)).spec;
@@ -131,7 +138,6 @@ test('a store that refuses is tried once, an unavailable one is tried again', as
 test('a task that began before an edit of the retention does not record its spec', async () => {
   await using dir = tempDir();
   const { store, asked } = counting(new LocalStore(dir.path));
-  const bus = { jsm: async () => ({ streams: { info: async () => ({ state: { last_seq: 2 } }) } }) } as unknown as Bus;
   const before = spec('@daily');
   const edited = { ...before, retention: { ...before.retention, keepWithinMs: 60_000 } };
   using _current = vi.spyOn(Object.getPrototypeOf(clusterSpecs(bus)), 'get').mockResolvedValue({ value: edited });
@@ -144,10 +150,7 @@ test('a task that began before an edit of the retention does not record its spec
 
 test('the record says that its schedule is in use, except after a one-off backup', async () => {
   await using dir = tempDir();
-  const store = new LocalStore(dir.path);
-  const began = { cluster: 'prod', clusterId: '1', createdAt: '2026-11-20T06:00:00.000Z' };
-  await store.put(KEY, encodeClusterRecord({ version: 1, kind: 'cluster', ...began }));
-  const bus = { jsm: async () => ({ streams: { info: async () => ({ state: { last_seq: 2 } }) } }) } as unknown as Bus;
+  const store = await storeWithRecord(dir.path);
   const daily = spec('@daily');
   using _current = vi.spyOn(Object.getPrototypeOf(clusterSpecs(bus)), 'get').mockResolvedValue({ value: daily });
   const isScheduledAfter = async (task: { isOneOff?: boolean }) => {

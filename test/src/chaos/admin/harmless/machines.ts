@@ -68,7 +68,7 @@ export class Machines {
 
   /** Returns the address at which other machines reach a member. */
   advertisedUrlOf(etcd: TestEtcd): string {
-    return `https://${ETCD_NAME}:${new URL(etcd.endpoint).port}`;
+    return advertisedUrl(Number(new URL(etcd.endpoint).port));
   }
 
   keysOf(etcd: TestEtcd): Keys {
@@ -83,10 +83,14 @@ export class Machines {
       plans.map(async (plan) => {
         const extraFlags = [
           `--initial-cluster=${initialClusterOf(plans, tls)}`,
-          `--advertise-client-urls=https://${ETCD_NAME}:${plan.clientPort}`,
+          `--advertise-client-urls=${advertisedUrl(plan.clientPort)}`,
         ];
         return owned.use(await startEtcd({ members: [plan], tls, extraFlags, readyTimeoutMs: 120_000 }));
       }),
     );
   }
+}
+
+function advertisedUrl(clientPort: number): string {
+  return `https://${ETCD_NAME}:${clientPort}`;
 }
