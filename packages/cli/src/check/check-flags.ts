@@ -35,15 +35,15 @@ export const checkFlags = {
   versions: boolean({
     default: true,
     en: 'list all object versions in the bucket, to detect backups that someone else deleted or replaced; turn off with --no-versions',
-    zh: '在 bucket 的历史版本中查找他人的改动（需列出全部版本）；--no-versions 则跳过',
+    zh: '在 bucket 的历史版本中查找被他人删除或替换的备份（需列出全部版本）；--no-versions 则跳过',
   }),
   changesSince: time({
     en: 'do not report backups that someone else deleted or replaced before this time',
-    zh: '只报告该时间点之后他人的改动，此前的改动视为已知',
+    zh: '不报告在该时间之前被他人删除或替换的备份',
   }),
   deletions: boolean({
     en: 'fail while an alarm about deleted keys is open. Only alarms with a pin count. The pin protects the backup from before the deletion, and the alarm closes when that pin is removed or expires',
-    zh: '存在删除告警所建的固定点时失败',
+    zh: '存在未关闭的删除告警时失败。只计入带固定点的告警：固定点保护删除前的备份，解除或到期后告警即关闭',
   }),
   recovery: boolean({
     lineOnly: true,

@@ -38,7 +38,7 @@ export const copyFlags = {
   pins: boolean({
     default: true,
     en: 'when all backups are copied, also copy the pins that protect them from deletion',
-    zh: '复制整个仓库时同时复制 pin',
+    zh: '复制全部备份时，同时复制保护它们不被删除的固定点',
   }),
   keptOnly: boolean({
     conflicts: ['snapshot', 'newest', 'since'],

@@ -211,7 +211,7 @@ function renderReport(
     lines.push(
       ownText({
         en: `the source backups could not be marked as in use (${holdProblem}). Garbage collection may therefore delete expired backups while they are being copied`,
-        zh: `无法在源端登记占用（${holdProblem}）：复制期间只有保留策略的宽限期保护这些对象`,
+        zh: `无法把源端的备份标记为使用中（${holdProblem}），因此垃圾回收可能在复制期间删除已过期的备份`,
       }),
     );
   }

@@ -33,7 +33,7 @@ export function emitFull(
   emitText(
     ownText({
       en: `This backup is pinned as ${name} until ${keptUntil}. Retention does not delete a pinned backup.\nTo restore it: ${restore}. The commands rollback and recover cluster also accept --snapshot.`,
-      zh: `已固定为 ${name}，保留至 ${keptUntil}。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
+      zh: `已固定为 ${name}，保留至 ${keptUntil}。保留策略不会删除已固定的备份。\n回到该状态：${restore}。rollback 与 recover cluster 也接受 --snapshot。`,
     }),
   );
 }

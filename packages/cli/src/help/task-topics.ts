@@ -258,14 +258,14 @@ export const TASK_TOPICS = {
   erasure: {
     text: {
       en: 'To erase a value, such as a leaked secret or personal data under the GDPR, first delete the value in etcd. Then remove all backups from before you deleted the value. Afterwards, no earlier point in time can be restored.',
-      zh: '要清除某个值（如泄露的机密，或 GDPR 要求删除的个人数据），必须删除该值在 etcd 中被删除之前的全部备份。此后无法再恢复到更早的时间点。',
+      zh: '要清除某个值（如泄露的机密，或 GDPR 要求删除的个人数据），请先在 etcd 中删除该值，再删除在此之前的全部备份。此后无法再恢复到更早的时间点。',
     },
     forms: [
       { command: '1', en: 'Delete or overwrite the value in etcd.', zh: '在 etcd 中删除或覆盖该值。' },
       {
         command: '2',
         en: 'A pin protects a backup from deletion. If a pinned backup contains the value, run `etcd-ops unpin NAME`. `etcd-ops list` shows the pins, including those that a rollback created.',
-        zh: '用 `etcd-ops unpin NAME` 解除含有该值的每个固定点。`etcd-ops list` 会列出它们，包括回滚时创建的。',
+        zh: '固定点会保护备份不被删除。若已固定的备份含有该值，请运行 `etcd-ops unpin NAME`。`etcd-ops list` 会列出固定点，包括回滚时创建的。',
       },
       { command: '3', en: 'Run `etcd-ops backup`.', zh: '运行 `etcd-ops backup`。' },
       {

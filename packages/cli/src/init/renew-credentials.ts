@@ -141,7 +141,7 @@ async function tryCredentials(
   const savedStores = await storesUsing(draft, of);
   const question = {
     en: `The credentials from ${sourceOf(fromShell)} differ from the saved ones. Replace the saved credentials?`,
-    zh: `${sourceOf(fromShell)} 的凭证与已保存的不同。是否从现在起改用它们？`,
+    zh: `${sourceOf(fromShell)} 的凭证与已保存的不同。是否替换已保存的凭证？`,
   };
   const otherSettings = findOtherSettings(context, of);
   const isWanted = (given.overwrite && otherSettings.length === 0) || (await isConfirmed(context, question));

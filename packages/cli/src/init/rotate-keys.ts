@@ -77,7 +77,7 @@ export async function rotateKeys(
   if (dropped.length > (isRepeated ? 0 : KEYS_REPLACED)) {
     warnings.push({
       en: `New backups cannot be decrypted with ${dropped.join(', ')}. To keep encrypting backups for one of these keys, such as an escrow key, repeat the command and pass that public key with --encryption-recipients.`,
-      zh: `新的备份不再能用 ${dropped.join('、')} 打开。若其中有应当保留的托管密钥，请带上 --encryption-recipients 重新运行。`,
+      zh: `新的备份不再能用 ${dropped.join('、')} 打开。若要继续为其中某把密钥（如托管密钥）加密备份，请重新运行本命令，并用 --encryption-recipients 给出其公钥。`,
     });
   }
   // If this host had no private key, read the old keys that another host has shared through the bucket. The old keys must be kept to

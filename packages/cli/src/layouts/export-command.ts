@@ -10,7 +10,7 @@ export const exportCommand = defineCommand({
   summary: { en: 'write backups in the format of another tool', zh: '以其他工具的格式导出备份' },
   description: {
     en: 'Writes the full snapshots and deltas of one timeline (an unbroken history of revisions) in exactly the format of the Go etcd-ops or of gardener etcd-backup-restore, so that those tools can restore them. This gives you a fallback during a migration. The command writes only what is missing and deletes nothing, so it can run on a schedule. Unlike etcd-ops, those tools drop leases when they restore, and replay the deltas through an etcd. Exits with code 3 if there is nothing new to write.',
-    zh: '将一个时间线的全量备份及其间、其后的所有增量 revision，按 Go 版 etcd-ops 或 gardener etcd-backup-restore 的格式写出：名称、JSON 与 SHA-256 逐字节一致，可由它们恢复。读取时校验，用 --identity-file 解密。目标已有的内容不会重写，因此可定时运行：迁移期间保留退路。不删除目标中的任何内容。没有新内容时退出码为 3。',
+    zh: '将一个时间线的全量备份及其间、其后的所有增量 revision，按 Go 版 etcd-ops 或 gardener etcd-backup-restore 的格式写出：名称、JSON 与 SHA-256 逐字节一致，可由它们恢复。读取时校验，用 --identity-file 解密。目标已有的内容不会重写，因此可定时运行：迁移期间保留退路。不删除目标中的任何内容。与 etcd-ops 不同，这些工具恢复时会丢弃租约，并通过一个 etcd 重放增量备份。没有新内容时退出码为 3。',
   },
   flags: exportFlags,
   help: {

@@ -38,7 +38,7 @@ export const alarmFlags = {
     off: { value: 0, field: 'deletionAlarm.pinsMax', to: 0 },
     section: 'alarm',
     en: 'after a deletion alert, how long to protect (pin) the backup from just before the deletion against retention; 0 creates no pin',
-    zh: '删除前的状态被固定的时长；0 表示不固定',
+    zh: '发生删除告警后，固定删除前的备份、使其不被保留策略删除的时长；0 表示不固定',
   }),
 };
 

@@ -83,7 +83,7 @@ export const mirrorFlags = {
   }),
   replace: boolean({
     en: 'overwrite existing data in the target range, and delete keys that the source does not have',
-    zh: '使已有数据的范围与源一致；源中没有的 key 会被删除',
+    zh: '覆盖目标范围内的现有数据，并删除源中没有的 key',
   }),
   otherCluster: boolean({
     en: "confirm that the target is a separate cluster that was restored from the source's backup, and therefore has the same history as the source",

@@ -58,7 +58,7 @@ function describeTargetState({
     return [
       {
         en: `The cluster returns to the data in member.lost-${undoes.keptAs}, where the recovery saved each member's old data. The cluster's revision is bumped, so that Kubernetes reloads its caches.`,
-        zh: `集群将回到 member.lost-${undoes.keptAs} 中的数据，并提升 revision，使 Kubernetes 重新加载缓存。`,
+        zh: `集群将回到 member.lost-${undoes.keptAs} 中的数据（恢复时在此保存了各成员的旧数据），并提升 revision，使 Kubernetes 重新加载缓存。`,
       },
     ];
   }
@@ -149,7 +149,7 @@ export function describeConsequence({ hosts, steps, absent, record }: RebuildPla
       ? { en: '', zh: '' }
       : {
           en: ' Changes made after the restored state will be lost from the cluster.',
-          zh: '此后的变更将从集群中消失。',
+          zh: '集群将丢失所恢复状态之后的变更。',
         };
   const risk =
     absent.length === 0

@@ -39,7 +39,7 @@ export const recoverCommand = defineCommand({
   },
   description: {
     en: "Repairs an etcd cluster. (To compact backups, use `compact`.) Use `space` when the database is full: it takes a full snapshot, compacts the history that is already backed up, defragments each member, disarms the alarm and tests a write. Use `member <name>...` to replace lost or damaged members with the data of a healthy leader; it prints the commands to run on their hosts. Use `quorum` when most members are lost: it first backs up the data of any surviving member. Once all old members are stopped, it restores the newest state, from the backups or the old data directories. It creates a data directory for each member of the new cluster, either on this host or through the restorer service on the member's host. It compares the members once they are running. With --ssh, `member` and `quorum` also perform the steps on the hosts. `cluster` restores all members to a point in time over ssh, and `undo` puts the old data back. Every action shows its plan first, and can be resumed after an interruption. New backups use the same compression and encryption as the existing ones. An etcd user with the root role is required. Exits with code 3 if there is nothing to do.",
-    zh: '修复运行中的 etcd；`compact` 处理的是备份。space（数据库已满）：先做全量备份，再压缩备份中已有的历史，逐个成员进行碎片整理，解除告警并测试写入。member <名称>...：用完好的 leader 的数据更换丢失或损坏的成员，并给出要在其主机上执行的命令。quorum（多数成员丢失）：先备份存活成员的最后状态；所有旧成员停止后，把备份或其数据目录中最新的状态恢复为包含全部成员的新集群（由各主机上的 restorer 或在本机进行），并在其运行后比较数据。使用 --ssh 时，member 与 quorum 还会完成各主机上的步骤；cluster 以同样的方式让全部成员回到备份中的某个状态，undo 则放回旧数据。执行前先显示计划；中断后重复执行同一命令即可继续。压缩与加密方式与已有备份相同。需要具有 root 角色的 etcd 用户。无事可做时退出码为 3。',
+    zh: '修复运行中的 etcd；`compact` 处理的是备份。space（数据库已满）：先做全量备份，再压缩（compact）etcd 中已备份的历史，逐个成员进行碎片整理，解除告警并测试写入。member <名称>...：用完好的 leader 的数据更换丢失或损坏的成员，并给出要在其主机上执行的命令。quorum（多数成员丢失）：先备份存活成员的最后状态；所有旧成员停止后，把备份或其数据目录中最新的状态恢复为包含全部成员的新集群（由各主机上的 restorer 或在本机进行），并在其运行后比较数据。使用 --ssh 时，member 与 quorum 还会完成各主机上的步骤；cluster 以同样的方式让全部成员回到备份中的某个状态，undo 则放回旧数据。执行前先显示计划；中断后重复执行同一命令即可继续。新备份沿用已有备份的文件压缩算法和加密方式。需要具有 root 角色的 etcd 用户。无事可做时退出码为 3。',
   },
   argument: {
     name: 'action',
@@ -69,7 +69,7 @@ export const recoverCommand = defineCommand({
         summary: { en: 'the database is full, or you want to defragment it now', zh: '数据库已满，或想立即整理碎片' },
         about: {
           en: 'Frees space in a database that has reached its quota: takes a backup, compacts the history that is backed up, defragments each member, disarms the NOSPACE alarm, and tests a write. No current key is deleted. Below 80 % of the quota, it only defragments.',
-          zh: '释放已满的数据库：先备份，再压缩备份中已有的历史，逐个成员整理碎片，解除 NOSPACE 告警并测试写入。不删除任何现存的 key。低于配额的 80 % 时只做碎片整理。',
+          zh: '释放已满的数据库：先备份，再压缩（compact）etcd 中已备份的历史，逐个成员整理碎片，解除 NOSPACE 告警并测试写入。不删除任何现存的 key。低于配额的 80 % 时只做碎片整理。',
         },
         flags: ['plan', 'yes', 'defragment', 'endpoints'],
         instead: [{ command: 'usage', en: 'to see which keys fill the database', zh: '想知道哪些 key 占满了数据库' }],
@@ -139,7 +139,7 @@ export const recoverCommand = defineCommand({
     {
       command: 'etcd-ops recover space --plan',
       en: 'show what would be compacted and freed',
-      zh: '查看将压缩和释放多少空间',
+      zh: '查看将压缩哪些历史、释放多少空间',
     },
     {
       command: 'etcd-ops recover space --endpoints 10.0.0.1:2379 --bucket /var/backups/etcd --cluster-name prod',

@@ -22,7 +22,7 @@ const WARNING_ENDED = {
 };
 const CONFIRMED = {
   en: 'Confirmed. The next garbage collection deletes the backups that the new policy does not keep.',
-  zh: '已确认。下一次垃圾回收将删除其余的备份。',
+  zh: '已确认。下一次垃圾回收将删除新策略不保留的备份。',
 };
 
 /**

@@ -23,7 +23,7 @@ export const gcCommand = defineCommand({
     required: true,
     choices: ['plan', 'apply', 'confirm'],
     en: 'plan: preview; apply: delete; confirm: allow a shorter retention',
-    zh: 'plan：仅预览；apply：执行；confirm：允许更短的保留策略',
+    zh: 'plan：仅预览；apply：删除；confirm：允许更短的保留策略',
   },
   flags: gcFlags,
   help: {

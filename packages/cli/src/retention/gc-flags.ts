@@ -36,7 +36,7 @@ export const gcFlags = {
   acceptLosses: boolean({
     section: 'retention',
     en: 'with apply: accept that some revisions are lost from the backups, and stop reporting them',
-    zh: '用于 apply：不再报告目前已丢失的 revision',
+    zh: '用于 apply：接受备份中部分 revision 已丢失的事实，不再报告它们',
     notInFile: true,
   }),
   ...identityFlags,

@@ -24,8 +24,8 @@ const REASONS: Readonly<Record<RetentionDecision['code'], { en: string | ((reaso
     window: { en: 'needed for the point-in-time recovery window', zh: '按时间点恢复的窗口需要它' },
     'host-files': { en: (reason) => reason, zh: '带有某台主机最新的文件' },
     needed: { en: 'needed by a backup that is kept', zh: '保留的备份需要它' },
-    young: { en: 'written too recently to be deleted', zh: '刚写入不久' },
-    locked: { en: (reason) => `cannot be deleted while ${reason.split(';')[0]}`, zh: '存储已将其锁定' },
+    young: { en: 'written too recently to be deleted', zh: '刚写入不久，暂不能删除' },
+    locked: { en: (reason) => `cannot be deleted while ${reason.split(';')[0]}`, zh: '存储已将其锁定，暂不能删除' },
     unrecorded: { en: 'not yet replaced by a newer backup', zh: '尚无更新的备份取代它' },
     damaged: { en: (reason) => reason, zh: '已损坏' },
     later: { en: 'has no data from before the given point in time', zh: '不含该时间点之前的数据' },
@@ -33,7 +33,7 @@ const REASONS: Readonly<Record<RetentionDecision['code'], { en: string | ((reaso
     'beyond-policy': { en: 'no retention rule keeps it', zh: '没有任何保留规则要求保留' },
     unneeded: { en: 'not needed by any backup that is kept', zh: '保留的全量备份都不需要它' },
     superseded: { en: 'already merged into a larger delta', zh: '更大的增量备份已包含相同内容' },
-    stranded: { en: 'cannot be restored: earlier revisions are missing', zh: '没有备份链能到达它' },
+    stranded: { en: 'cannot be restored: earlier revisions are missing', zh: '无法恢复：缺少更早的 revision' },
     orphan: { en: 'left over from an incomplete or deleted full snapshot', zh: '不属于任何完整的备份' },
   };
 

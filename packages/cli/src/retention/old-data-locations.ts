@@ -256,7 +256,7 @@ function uncertainChanges({ cutoff: { revision, timeline, uncertainTo }, scope }
   return [
     otherLocation('pause', {
       en: `The changes up to revision ${uncertainTo} were captured after a pause in the backups, so their exact time is unknown. They may be older than the time of --before, so older data may remain. To delete revision ${revision} as well, run ${laterCommand}.`,
-      zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${laterCommand}。`,
+      zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并删除，请执行 ${laterCommand}。`,
     }),
   ];
 }
@@ -274,17 +274,17 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
   return [
     otherLocation('etcd', {
       en: `etcd's own history and free pages may contain older data, and are copied into every new full snapshot. If you have not done so, run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`. etcd's write-ahead log keeps old values for longer.`,
-      zh: `etcd 自身的历史与空闲页，每个新的全量备份都会复制它们。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。其预写日志保留得更久。`,
+      zh: `etcd 自身的历史与空闲页可能含有更早的数据，并会被复制到每个新的全量备份中。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。旧值在 etcd 的预写日志中会保留得更久。`,
     }),
     laterSnapshotCount > 0 &&
       otherLocation('free-pages', {
         en: `The free pages in later full snapshots (${laterSnapshotCount}) may contain older data, unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
-        zh: `之后的全量备份（${laterSnapshotCount} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时间点可将其一并删除。`,
+        zh: `之后的全量备份（${laterSnapshotCount} 个）的空闲页可能含有更早的数据，除非备份前已对 etcd 做过碎片整理。指定更晚的时间点可将这些备份一并删除。`,
       }),
     hosts !== '' &&
       otherLocation('host-files', {
         en: `The host files of ${hosts}, such as certificates and manifests, are not checked. The newest files of each host are kept unchanged. If a full snapshot is rewritten, the host files stored with it are also kept.`,
-        zh: `${hosts} 的主机文件：每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
+        zh: `未检查 ${hosts} 的主机文件（如证书和清单）。每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
       }),
     inventory.foreign.length > 0 &&
       otherLocation('foreign', {

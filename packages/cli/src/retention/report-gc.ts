@@ -151,7 +151,7 @@ export function emitApplied(
     ...stage.held.map(({ decision, hold }) =>
       ownText({
         en: `Not removed, because it is being read (${hold.purpose}, ${hold.holder}): ${decision.keys.at(-1)!}.`,
-        zh: `正在被读取（${hold.purpose}，${hold.holder}）：${decision.keys.at(-1)!}。`,
+        zh: `未删除，因为正在被读取（${hold.purpose}，${hold.holder}）：${decision.keys.at(-1)!}。`,
       }),
     ),
     ...stage.refused.map(({ decision, retryMs }) =>
@@ -166,7 +166,7 @@ export function emitApplied(
     report.pinnedMeanwhile
       ? ownText({
           en: 'The removal stopped, because a backup was pinned (protected from deletion) while this command ran. Run the command again.',
-          zh: '其间有新的固定：请重新运行该命令。',
+          zh: '删除已中止，因为本命令运行期间有备份被固定（不可删除）。请重新运行该命令。',
         })
       : undefined,
     report.swept === 0
@@ -201,7 +201,7 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
       ? undefined
       : {
           en: `${countObjects(markedNow).en} will be marked for removal. Garbage collection removes marked backups after a grace period of ${describeDuration(graceMs)}.`,
-          zh: `将标记 ${countObjects(markedNow).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
+          zh: `将把 ${countObjects(markedNow).zh}标记为待删除。宽限期（${describeDuration(graceMs)}）过后，垃圾回收会删除已标记的备份。`,
         },
     shownLosses.length === 0
       ? {

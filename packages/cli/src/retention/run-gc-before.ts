@@ -223,7 +223,7 @@ function refuseTimeAfterBackups(inventory: Inventory, target: RestoreTarget, are
   throw new EtcdOpsError('USAGE', {
     message: {
       en: `The backups end at ${formatReached(endMs)}. Nothing is deleted, because the time of --before is later than that, so no backup would be left`,
-      zh: `备份止于 ${formatReached(endMs)}，删除后将不剩任何备份`,
+      zh: `备份止于 ${formatReached(endMs)}。未删除任何内容，因为 --before 的时间晚于此，照此删除将不剩任何备份`,
     },
     remedy: (say) => ({
       en: `To keep only the newest state, pass --before latest. If that state still contains the data to erase, run ${say.command('backup')} first.`,
@@ -242,7 +242,7 @@ function refuseDuringLoss(inventory: Inventory): void {
   throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
     message: {
       en: `etcd has lost the data of timeline ${loss.before.timeline}, so nothing is removed. The old backups may be the only copy of that data`,
-      zh: `etcd 已丢失时间线 ${loss.before.timeline} 的数据，因此不删除任何内容`,
+      zh: `etcd 已丢失时间线 ${loss.before.timeline} 的数据，因此不删除任何内容。旧备份可能是这些数据仅存的副本`,
     },
     remedy: (say) => ({
       en: `Restore the data or accept the loss first. ${say.command('status')} shows how.`,

@@ -48,7 +48,7 @@ export const rollbackFlags = {
     default: true,
     lineOnly: true,
     en: 'protect the backup of the current state from deletion before the first write; with --no-pin, the rollback cannot be undone',
-    zh: '首次写入前固定现状；使用 --no-pin 时回滚无法撤销',
+    zh: '首次写入前固定当前状态的备份，使其不被删除；使用 --no-pin 时回滚无法撤销',
   }),
   pinFor: duration({
     default: '7d',

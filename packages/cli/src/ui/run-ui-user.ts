@@ -96,7 +96,7 @@ function parseUserName(typedName: string | undefined, action: UiUserAction): str
     { en: `etcd-ops ui-user ${action} needs the name of a user`, zh: `etcd-ops ui-user ${action} 需要用户名` },
     {
       en: `Add the name after the action: etcd-ops ui-user ${action} ada`,
-      zh: `写在其后：etcd-ops ui-user ${action} ada`,
+      zh: `请在操作后面加上用户名：etcd-ops ui-user ${action} ada`,
     },
   );
 }

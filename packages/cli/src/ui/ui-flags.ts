@@ -51,7 +51,7 @@ export const uiFlags = {
     section: 'source',
     en: 'show all clusters of the running daemon with this state directory',
     zh: '正在运行的守护进程的状态目录：显示其全部集群',
-    defaultText: { en: 'the daemon that backs up to --bucket', zh: '在 --bucket 旁运行的守护进程' },
+    defaultText: { en: 'the daemon that backs up to --bucket', zh: '向 --bucket 写入备份的守护进程' },
   }),
   ...remoteReadFlags,
   nats: {

@@ -11,7 +11,7 @@ export const undeleteFlags = {
   deletion: list({
     value: 'id',
     en: 'undo the deletion or group of deletions with this ID, from `etcd-ops deleted` or an alarm; can be repeated; select keys to undo only a part',
-    zh: '撤销这一次删除或整个事故，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
+    zh: '撤销这一次或这一组删除，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
   }),
   since: time({
     lineOnly: true,

@@ -144,7 +144,7 @@ const ZH: typeof EN = {
     transaction: (count, firstKey) =>
       count === 1 ? `${firstKey} 被删除` : `一个事务删除了 ${formatCount(count)} 个 key，第一个是 ${firstKey}`,
     series: (count, firstKey) => `${formatCount(count)} 个 key 被接连删除，第一个是 ${firstKey}`,
-    lease: (count, firstKey) => `${formatCount(count)} 个绑定租约的 key 消失，第一个是 ${firstKey}`,
+    lease: (count, firstKey) => `${formatCount(count)} 个 key 因租约过期或被撤销而被移除，第一个是 ${firstKey}`,
     object: (count, firstKey) =>
       count > 1 ? `删除 ${firstKey} 时移除了 ${formatCount(count)} 个 key` : `${firstKey} 被删除`,
   },
@@ -222,7 +222,7 @@ const ZH: typeof EN = {
     identity: '重新创建的 Service 可先删除，再用 --revision 指定此时间点，即可恢复原地址。',
     finished: '已结束的 Job 只有在按名称指定时（如 job/NAME）才会再次运行。',
     snapshot: '若存储系统中仍有该快照，可用新的 VolumeSnapshotContent 导入。',
-    'no-owner': '--orphans 可在去除属主后找回对象。',
+    'no-owner': '--orphans 可找回属主已不存在的对象。',
     'no-definition': '请先找回其定义：--kind crd --object-name NAME。',
     outside: 'Helm release 的这些对象可用 --kind 和 --object-name 找回。',
     'encryption-key': '--encryption-config FILE 可校验密钥，并用当前密钥重新加密。',
@@ -242,7 +242,7 @@ const ZH: typeof EN = {
   claims: 'undelete 写入的是 PVC 对象，而不是磁盘上的数据',
   claimData: {
     kept: '卷仍然存在',
-    deleting: '若不保住该卷，Kubernetes 会将其删除',
+    deleting: '除非将回收策略改为 Retain，否则 Kubernetes 会删除该卷',
     gone: '已丢失：卷已被删除',
     taken: '已丢失：卷已属于其他 PVC',
     unbound: '原本没有卷',
@@ -267,9 +267,9 @@ const ZH: typeof EN = {
   refused: (message) => `被拒绝：${message}`,
   changedAgain: '已被其他客户端覆盖',
   vanished: {
-    container: '已随其命名空间或定义再次消失',
-    owner: '已再次消失，很可能因其属主而被删除',
-    lease: '已再次消失：租约已结束',
+    container: '已随其命名空间或 CRD 再次被删除',
+    owner: '已再次被删除，很可能是 Kubernetes 因其属主已不存在而删除的',
+    lease: '已再次被删除：租约已结束',
     deleted: '已被其他客户端再次删除',
   },
 };

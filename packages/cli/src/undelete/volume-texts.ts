@@ -66,7 +66,7 @@ const ZH: typeof EN = {
     leave: '该对象不再被使用时继续进行',
   },
   lostOwner: (owner) => `其属主 ${owner} 已不存在，取消删除还需要 --orphans`,
-  cancelHint: '--cancel-deletion 可通过 etcd 取消这些删除；--yes 不包含此项确认。',
+  cancelHint: '--cancel-deletion 可取消这些删除，但需要直接访问 etcd；--yes 不包含此项确认。',
   cancelQuestion: (names) => `可通过写入 etcd 取消 ${names} 的删除。Kubernetes 本身不提供这种操作。`,
   awaitClaims: (count) => `正在等待 Pod 停止，以便找回 ${formatCount(count)} 个 PVC；--cancel-deletion 则无需等待`,
 };
