@@ -309,7 +309,7 @@ function printExamples(stage: Stage, daemon: Daemon, narrator: Narrator): void {
   const repository = `--bucket ${shellWord(stage.backups)} --cluster-name ${DEMO_CLUSTER}`;
   narrator.chapter({
     en: 'The demo keeps running until you press Ctrl-C. Stopping the demo also deletes its files. Try these commands in another terminal:',
-    zh: '一切保持运行，按 Ctrl-C 停止并清理。可在另一个终端中尝试：',
+    zh: '一切保持运行，按 Ctrl-C 停止演示并删除其文件。可在另一个终端中尝试：',
   });
   if (etcdctl !== undefined) {
     const endpoint = `http://127.0.0.1:${stage.home.clientPort}`;

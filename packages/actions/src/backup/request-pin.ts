@@ -55,7 +55,7 @@ export async function pinFull(bus: Bus, summary: object, pin: NewPin, waiting: W
     throw new EtcdOpsError(cause.code, {
       message: {
         en: `The backup ${point} is stored, but its pin, which protects it from automatic deletion, was not confirmed: ${cause.message}`,
-        zh: `备份 ${point} 已保存，但其固定未得到确认：${cause.message}`,
+        zh: `备份 ${point} 已保存，但用于防止它被自动删除的固定点未得到确认：${cause.message}`,
       },
       remedy: (say) => ({
         en: `If the pin is missing, create it with ${say.command('pin', point, ...flags)}.`,

@@ -223,7 +223,7 @@ export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
       },
       remedy: (say) => ({
         en: `${say.command('deleted')} shows the deletion, and ${say.command('undelete', '--deletion', accidentId(id))} undoes it. If the deletion was intended, ${say.command('unpin', pin)} clears the alarm.`,
-        zh: `${say.command('deleted')} 可查看，${say.command('undelete', '--deletion', accidentId(id))} 可找回。${say.command('unpin', pin)} 可消除此项。`,
+        zh: `${say.command('deleted')} 可查看这次删除，${say.command('undelete', '--deletion', accidentId(id))} 可将其撤销。若属有意删除，可用 ${say.command('unpin', pin)} 消除告警。`,
       }),
       code: 'DELETION_ALARM',
     }),

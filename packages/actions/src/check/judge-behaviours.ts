@@ -39,7 +39,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
     what: { en: 'replacing an object', zh: '覆盖对象' },
     breaks: {
       en: 'a running daemon can be mistaken for a stopped one, and backups that are in use can lose their protection from deletion',
-      zh: '守护进程的租约和保护使用中备份的 hold 会提前过期',
+      zh: '运行中的守护进程可能被误判为已停止，正在使用的备份也可能失去保护而被删除',
     },
     advice: {
       en: 'Run only one daemon for each repository. If the bucket uses object locks, turn on versioning.',
@@ -58,7 +58,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
     what: { en: 'listing of new objects', zh: '列出新对象' },
     breaks: {
       en: 'a restore misses the newest backups, and retention can delete backups that were just pinned (marked to be kept)',
-      zh: '恢复会漏掉最新的备份，保留策略会漏掉新的固定点',
+      zh: '恢复会漏掉最新的备份，保留策略可能删除刚刚固定的备份',
     },
   },
   deletion: {

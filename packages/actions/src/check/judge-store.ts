@@ -184,7 +184,7 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
     ...about,
     why: {
       en: 'the store ignores the condition that an upload must not overwrite an existing object, so etcd-ops checks whether the object exists before each upload',
-      zh: '存储忽略了该条件：etcd-ops 只能在每次写入前检查对象是否存在',
+      zh: '存储忽略了“上传不得覆盖已有对象”这一条件：etcd-ops 只能在每次写入前检查对象是否存在',
     },
     remedy: WITHOUT_CONDITIONS,
     code: 'STORE_UNSAFE',
@@ -348,7 +348,7 @@ function judgeLock({
     ...about,
     why: {
       en: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention cannot delete a backup during that period`,
-      zh: `已开启：${defaultMode ?? '锁定'} ${defaultDays} 天；保留策略不会删除更新的对象`,
+      zh: `已开启：${defaultMode ?? '锁定'} ${defaultDays} 天；在此期间保留策略无法删除备份`,
     },
   });
 }

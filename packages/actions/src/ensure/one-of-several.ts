@@ -82,7 +82,7 @@ export async function refuseAlone(
     },
     remedy: {
       en: `Specify the same revision for all members${newestHint}. When all members have started, remove --all-members-lost and the flags that select the revision.`,
-      zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉这两个参数。`,
+      zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉 --all-members-lost 和用于指定 revision 的参数。`,
     },
     facts: { path },
   });
@@ -97,7 +97,7 @@ export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: 
   return [
     {
       en: 'This member still has its data, so not all members are lost. Do not start it together with members that are restored from a backup. You can keep this member, and replace the lost members instead of restoring them. Alternatively, move this data directory aside and restore this member, too.',
-      zh: '该成员的数据仍在，因此并非全部成员都已丢失。请勿让它与从备份恢复的成员一起启动：要么更换那些成员，要么移走此目录并同样恢复。',
+      zh: '该成员的数据仍在，因此并非全部成员都已丢失。请勿让它与从备份恢复的成员一起启动：可以保留该成员，并更换丢失的成员，而不是从备份恢复它们；也可以移走此数据目录，把该成员也从备份恢复。',
     },
   ];
 }

@@ -170,7 +170,7 @@ async function nextStep(
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
     en: `The backups show that etcd once restarted without its data. To return to the state before that loss, move the data directory aside and give --timeline ${timeline}.`,
-    zh: `etcd 曾在丢失数据后重新启动。要回到丢失的状态，请移走此目录并给出 --timeline ${timeline}。`,
+    zh: `etcd 曾在丢失数据后重新启动。要回到数据丢失之前的状态，请移走此目录并给出 --timeline ${timeline}。`,
   }));
 }
 

@@ -211,10 +211,13 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   throw new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: {
       en: 'The member cannot be replaced, because no other member of the cluster is running on the reachable hosts',
-      zh: '在有响应的主机上，没有该集群的其他成员在运行',
+      zh: '无法更换该成员：在有响应的主机上，没有该集群的其他成员在运行',
     },
     wayOut: {
-      command: runCommand(words, { en: 'If most members are lost, rebuild the cluster', zh: '若多数成员已丢失' }),
+      command: runCommand(words, {
+        en: 'If most members are lost, rebuild the cluster',
+        zh: '若多数成员已丢失，请重建集群',
+      }),
     },
   });
 }

@@ -77,7 +77,7 @@ export async function refuseRunningOriginals({ hosts, replaced }: StandIns): Pro
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
         en: `The recovery is refused. New hosts would replace members that are still running: ${running.join(', ')}`,
-        zh: `新主机将要替代的成员仍在运行：${running.join('、')}`,
+        zh: `已拒绝恢复。新主机将要替代的成员仍在运行：${running.join('、')}`,
       },
       remedy: {
         en: 'Nothing was changed. Check --ssh, or stop etcd on the old hosts. For a recovery drill, use a network from which the old hosts are unreachable.',

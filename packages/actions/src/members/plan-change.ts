@@ -104,7 +104,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
     const url = taken.peerUrls.join(', ');
     const message = {
       en: `${memberName(taken)} is already a member, at ${url}. To replace a lost member, remove it first. To change the address of a member, use the command members update`,
-      zh: `${memberName(taken)} 已是成员（${url}）：请先移除丢失的成员；更改地址请用 update`,
+      zh: `${memberName(taken)} 已是成员（${url}）：若要更换丢失的成员，请先将其移除；若要更改成员的地址，请用 members update`,
     };
     throw refused(message, wayOutOf(cluster, 'member-lost'));
   }
@@ -224,7 +224,7 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
   if (cluster.votes.voters === 1) {
     throw refused({
       en: `${name} is the last voting member, so it cannot be removed`,
-      zh: `${name} 是最后一个投票成员`,
+      zh: `${name} 是最后一个投票成员，因此不能移除`,
     });
   }
   const why = weighRemoval(cluster, [member]);

@@ -172,7 +172,7 @@ function stopAllAdvice({ mayHaveQuorum }: OldCluster, silent: readonly string[])
   const first = mayHaveQuorum
     ? {
         en: 'The cluster may still have a quorum: check its hosts, and try their addresses with --endpoints. If you have confirmed that the quorum is lost, stop all members',
-        zh: '集群可能仍达到法定人数：请查看各主机，并尝试用其地址作为 --endpoints。只有确认集群已丢失后，才停止其全部成员',
+        zh: '集群可能仍达到法定人数：请查看各主机，并尝试用其地址作为 --endpoints。只有确认集群已失去法定人数后，才停止其全部成员',
       }
     : { en: 'Stop etcd on every host', zh: '请在每台主机上停止 etcd' };
   return {

@@ -47,7 +47,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
   });
   narrator.chapter({
     en: 'The daemon has raised an alarm about the deleted namespace shop. Open the link to the web console, and undelete the namespace. Press Ctrl+C to stop the demo and delete its files.',
-    zh: '守护进程已发出告警。请打开链接，找回该命名空间。按 Ctrl+C 停止并清理。',
+    zh: '守护进程已发出告警。请打开链接，找回该命名空间。按 Ctrl+C 停止演示并删除其文件。',
   });
   await Promise.race([serve(daemon, stage), daemon.ended]);
 }

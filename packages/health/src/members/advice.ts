@@ -157,7 +157,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       },
       command: runCommand(['recover', 'member', word], {
         en: 'Get the start-up settings for the member, and join it to the cluster',
-        zh: '获取其设置并让其加入',
+        zh: '获取该成员的启动配置，并将其加入集群',
       }),
     });
   }
@@ -212,7 +212,7 @@ export function diagnoseJoin({ member, peerUrl, isRunning, isWanted, isForeign }
   }
   const join = runCommand(['recover', 'member', member], {
     en: 'To get the start-up settings for the member, and join it to the cluster',
-    zh: '若要获取其设置并让其加入',
+    zh: '若要获取该成员的启动配置，并将其加入集群',
   });
   if (isForeign === true) {
     const message = {
@@ -306,7 +306,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
           },
           command: runCommand(['recover', 'member', ...words], {
             en: 'Get the start-up settings for the member, and join it to the cluster',
-            zh: '获取其设置并让其加入',
+            zh: '获取该成员的启动配置，并将其加入集群',
           }),
         })),
       ),
@@ -387,7 +387,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
     }
     const command = runCommand(['recover', 'member', ...words], {
       en: 'Do not restore from the member whose data differs. Replace the damaged member',
-      zh: '不要用这些数据恢复。请更换损坏的成员',
+      zh: '不要从数据不一致的成员恢复。请更换损坏的成员',
     });
     return [{ problem: 'member-differs', members: words, message, command }];
   }

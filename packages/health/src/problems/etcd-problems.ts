@@ -213,7 +213,7 @@ export const ETCD_PROBLEMS = {
             },
             advice: {
               en: 'Do not restore from the member whose data differs. Replace the damaged member:',
-              zh: '不要用这些数据恢复。请更换损坏的成员：',
+              zh: '不要从数据不一致的成员恢复。请更换损坏的成员：',
             },
             command: ['recover', 'member', ...members],
           },

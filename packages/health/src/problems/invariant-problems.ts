@@ -158,7 +158,7 @@ export const INVARIANT_PROBLEMS = {
       message: LOSSES[what] ?? LOSSES['chain']!,
       advice: {
         en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what deleted or damaged the backup files, such as a lifecycle rule of the bucket.',
-        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则。',
+        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明备份文件被删除或损坏的原因，例如 bucket 的生命周期规则。',
       },
       lead: { en: 'To test the store:', zh: '检查存储：' },
       command: ['check'],

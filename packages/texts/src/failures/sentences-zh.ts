@@ -132,8 +132,9 @@ const TARGET = {
   },
   DELETION_ALARM: {
     what: () => '有删除触发了告警',
-    why: '该告警所建的固定点仍然存在。',
-    remedy: '若属误删，请用 `etcd-ops undelete --deletion` 撤销；之后用 `etcd-ops unpin` 解除固定。',
+    why: '该告警尚未确认。删除前的状态仍被固定，不会被自动清理。',
+    remedy:
+      '若属误删，请用 `etcd-ops undelete --deletion` 撤销；之后用 `etcd-ops unpin` 解除固定，此前的状态便不再受保护，可被清理。',
   },
   NOTIFICATION_REFUSED: {
     what: () => '接收方未接受通知',
@@ -143,7 +144,8 @@ const TARGET = {
   KEYS_LOST: {
     what: () => '大部分 key 突然消失，或 endpoints 已属于另一个集群',
     why: '新的全量备份比前一个少了一半以上的 key，或集群 ID 已改变。',
-    remedy: '若非本意，请恢复到之前的状态；若是有意为之，请用 `etcd-ops unpin` 取消对旧状态的固定。',
+    remedy:
+      '若非本意，请恢复到之前的状态（它已被固定，不会被删除）；若是有意为之，请用 `etcd-ops unpin` 取消对旧状态的固定。',
   },
   BACKUP_OF_OTHERS: {
     what: ({ path }) => `最新的备份属于另一个集群${at(path)}`,
@@ -175,12 +177,13 @@ const TARGET = {
     what: ({ key }) => `其他客户端写入了镜像的 key，镜像已停止${at(key)}`,
     why: '镜像发现了不属于自己的写入；为避免丢失该写入，镜像已停止。',
     remedy:
-      '请先停止该客户端，再用 --replace 运行镜像，使该范围重新与源一致；--foreign-writes overwrite 会自动这样做。',
+      '请先停止该客户端，再用 --replace 运行镜像，使该范围重新与源一致；加上 --foreign-writes overwrite 后，镜像会自动覆盖其他客户端写入的任何内容。',
   },
   MIRROR_PROMOTED: {
     what: ({ name }) => `镜像 ${name ?? ''} 已提升为独立集群`,
     why: '目标已交给其客户端使用，镜像不再写入。',
-    remedy: '无需任何操作。若要重新镜像并放弃此后写入的内容，请执行 `etcd-ops mirror resume --replace`。',
+    remedy:
+      '无需任何操作。若要重新镜像，请执行 `etcd-ops mirror resume --replace`，这会丢弃提升之后写入目标集群的全部内容。',
   },
   MEMBER_ALONE: {
     what: ({ path }) => `不能单独恢复该成员${at(path)}`,

@@ -45,8 +45,8 @@ export const STORE_ZH = {
   },
   REMOVAL_INCOMPLETE: {
     what: '无法确认该时间点之前的备份已全部删除',
-    why: '某些位置仍保存着应删除的数据。',
-    remedy: '请处理报告中列出的各项，再重新执行同一命令。',
+    why: '部分应删除的数据仍在使用中或受到保护。',
+    remedy: '报告列出了仍在使用或受保护的内容。请停止使用这些备份或解除其保护，再重新执行同一命令。',
   },
   STORE_NO_BUCKET: {
     what: 'bucket 不存在',

@@ -213,7 +213,7 @@ function tooMany(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
       en: `More than ${EVENTS_MAX} keys were deleted in this period, which is too many to list`,
-      zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个`,
+      zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个，数量过多，无法列出`,
     },
     remedy: (say) => ({
       en: `Choose a shorter period with ${say.option('since')}.`,

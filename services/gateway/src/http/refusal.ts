@@ -87,7 +87,7 @@ const REFUSALS = {
     },
     why: {
       en: 'The restorer service reads the credentials of each cluster from a subdirectory of ETCD_OPS_UNDELETE_AUTH_DIR. It found no usable credentials there for this cluster.',
-      zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
+      zh: 'restorer 从 ETCD_OPS_UNDELETE_AUTH_DIR 的子目录读取各集群的凭据，但没有在其中找到该集群的可用凭据。',
     },
     remedy: {
       en: 'In the directory that ETCD_OPS_UNDELETE_AUTH_DIR names, create a subdirectory with the name of the cluster. Put the etcd addresses into a file named `endpoints` in that subdirectory. Add those of these files that etcd needs: `username`, `password`, `ca.crt`, `tls.crt` and `tls.key`.',

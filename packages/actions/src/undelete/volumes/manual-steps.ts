@@ -48,7 +48,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
       if (wasReleased === true) {
         sentences.push({
           en: `UNKNOWN: Kubernetes had already released the volume ${names}, so a provisioner may be deleting the disk. Check in your storage system whether the disk still exists. `,
-          zh: `【未知】Kubernetes 此前已释放 ${names}，provisioner 可能正在删除磁盘。请在存储系统中检查。`,
+          zh: `【未知】Kubernetes 此前已释放 ${names}，provisioner 可能正在删除磁盘。请在存储系统中检查磁盘是否还在。`,
         });
       }
       if (keptFrom !== undefined) {

@@ -170,7 +170,7 @@ const ZH: LiveTexts = {
   ownedPrefix: '其中有些 key 属于 Kubernetes API server，请用 kubectl 删除相应对象。',
   typeCount: (value) => `输入 ${value} 以确认`,
   deleteCount: (value) => `删除 ${number(value)} 个 key`,
-  changedMeanwhile: '其间有 key 被写入。未删除任何内容，数量已更新。',
+  changedMeanwhile: '未删除任何内容，因为统计数量之后，其他客户端写入了其中的 key。请核对更新后的数量，然后再次确认。',
 
   versionAt: (revision) => `Revision ${revision}`,
   editVersion: '以此 value 编辑',

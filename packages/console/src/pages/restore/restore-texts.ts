@@ -183,7 +183,7 @@ const ZH: RestoreTexts = {
   doneWhy: '目录已完整。启动 etcd 之前请先停止旧成员。',
   goesOn: '关闭本页后仍会继续。',
   survivors: (members) =>
-    `只有 ${members.join('、')} 仍有响应。请优先使用上面的命令：它会保留这些成员上尚未备份的写入，而从备份恢复不会。`,
+    `只有 ${members.join('、')} 仍有响应。请优先使用上面的命令：它会保留这些成员上尚未备份的写入，而从备份恢复会丢失这些写入。`,
   stillRuns: (members) =>
     `该集群仍在运行（${members.join('、')}）。恢复会生成第二个集群，且不含此后的写入。若要把 key 放回运行中的集群，请改用找回。`,
   start: (member) => `启动 ${member}`,

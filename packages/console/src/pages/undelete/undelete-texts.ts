@@ -74,10 +74,10 @@ const ZH: UndeleteTexts = {
   guessedTtl: (count, seconds) =>
     `备份中没有 ${zhNumber(count)} 个 key 的租约 TTL。${seconds} 秒只是猜测；可用 etcd-ops undelete --lease-unknown-ttl 指定正确的值。`,
   otherCluster: (backups, live) => `这些备份属于另一个集群（${backups}），而不是当前集群（${live}）。仍然写入。`,
-  vanished: (count) => `${zhNumber(count)} 个 key 写入后再次消失：`,
+  vanished: (count) => `${zhNumber(count)} 个 key 写入后又被删除：`,
   vanishedWith: {
     container: '随其命名空间或定义',
-    owner: '很可能因其属主',
+    owner: '很可能因其属主已不存在',
     lease: '租约已结束',
     deleted: '被其他客户端删除',
   },

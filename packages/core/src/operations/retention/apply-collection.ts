@@ -147,7 +147,7 @@ async function finishInFullStore(
     facts: outOfSpaceError.facts,
     remedy: {
       en: 'The store is full, so the backups could not be marked for deletion. Make sure that no restore is running, then run `etcd-ops gc apply` with the same retention rules and --garbage-collection-grace 0s. That flag deletes the expired backups immediately, without marking them first.',
-      zh: '存储已满，无法为备份写入删除标记。请确认没有恢复任务在运行，再用相同的规则执行 `etcd-ops gc apply` 并加上 --garbage-collection-grace 0s，这样无需标记即可删除。',
+      zh: '存储已满，无法为备份写入删除标记。请确认没有恢复任务在运行，再用相同的规则执行 `etcd-ops gc apply` 并加上 --garbage-collection-grace 0s，该参数会立即删除过期的备份，不再先做标记。',
     },
   });
 }
