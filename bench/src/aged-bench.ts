@@ -3,6 +3,9 @@
  * bytes, with the minimum that the format allows in brackets. Round trips are counted in a separate run, in lockstep.
  *
  *     bin/bench aged [--ages week,year] [--jobs restore,get] [--rounds 3] [--latency-ms 80] [--mb-per-second 10] [--trace]
+ *
+ * The simulated cluster has one write per second, and its deltas are merged and expire. The minimum assumes 64 requests at a time. The
+ * times are mostly CPU time, so they vary with the machine.
  */
 import { loadavg } from 'node:os';
 import { join } from 'node:path';

@@ -4,6 +4,8 @@
  *     bin/bench cost [--rate 300] [--seconds 30] [--runs 5] [--burst 10] [--profile DIR]
  *
  * A run lasts until its last write is in the store. The first one includes the time in which V8 compiles the services. Needs root.
+ *
+ * etcd needs less CPU when it can sync more writes together, so the ratio depends on `--burst`, the number of writes in each burst.
  */
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';

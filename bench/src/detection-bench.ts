@@ -5,6 +5,8 @@
  *
  * The daemon (`snapshot`: watcher, uploader and scheduler in one process) uploads deltas at the default period. Another process then reviews
  * the stored deltas again, which shows what detection alone costs.
+ *
+ * A deletion costs most if its key is neither a Kubernetes object nor part of a work queue, as with many short-lived keys with leases.
  */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

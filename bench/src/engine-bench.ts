@@ -6,6 +6,10 @@
  * Contestants of a job take turns, so that other load on the machine affects all of them. Prints every run, and then a table of medians and
  * ratios. `--also-without-sha` adds a second table, for the CPU with its SHA instructions hidden. With ETCD_OPS_BUILD_PEERS=1, Gardener's
  * `etcdbrctl` is built with Go and joins the restores with deltas.
+ *
+ * All values are incompressible. `1gb` has 300,000 keys and 900,000 rows with values of 1,000 B, and `peer` has 24 deltas with values of
+ * 1,680 B. `peerOld` records no compactions. Runs use fsync and a warm page cache, and are timed from the start of the process to its
+ * exit. Jobs that run from the TypeScript sources need 0.3 to 0.6 s to load, which the times include and the throughputs exclude.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir, totalmem } from 'node:os';

@@ -5,6 +5,9 @@
  *
  * Both restore the same full snapshot, and end when the cluster works. No daemon runs, so neither waits for a backup. Needs root and
  * debootstrap.
+ *
+ * Each host runs systemd, sshd and etcd 3.5. Unlike the script, etcd-ops also inspects the hosts, verifies each copy and compares the
+ * members. It saves time by restoring once for all hosts, and by using the SSH cipher AES-GCM.
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -4,6 +4,9 @@
  *     bin/bench idle [--clusters 100] [--settle-seconds 90] [--seconds 600] [--checkout DIR] [--profile DIR]
  *
  * The six services run as separate processes, and are scraped. The clusters share one etcd. The longest period of routine work is 600 s.
+ *
+ * A run of less than 600 s that includes an inspection of the repositories overstates the reads per day. On a quiet machine, the same work
+ * may take more CPU time, because processes wake up more often.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';

@@ -5,6 +5,8 @@
  *
  * Each instance has the same small CPU quota, so that a small machine can show a gain. Two fleets of real etcds run at the same time, so
  * other load affects them equally. They have no scheduler, so the benchmark requests each job. Needs root.
+ *
+ * The clusters of each fleet share real etcd servers. Values have 3 kB, and the backups are compressed with zstd into a local directory.
  */
 import { parseArgs } from 'node:util';
 import { describeMachine, interruption } from './scale/conditions.ts';

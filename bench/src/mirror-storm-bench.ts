@@ -4,6 +4,9 @@
  *     bin/bench mirror-storm [--rounds 10] [--seed 7] [--follower etcd-ops|from-cluster|make-mirror]
  *
  * The run fails if the target of an etcd-ops mirror is wrong. The errors of `etcdctl make-mirror` are only counted.
+ *
+ * Each round kills the follower, both watchers, NATS and each etcd, cuts four connections, and compacts the source. `make-mirror` is
+ * restarted when it exits.
  */
 import { parseArgs } from 'node:util';
 import { chaosSeed, etcdOpsMirror, etcdOpsMirrorFromCluster, makeMirror, runMirrorStorm } from '@etcd-ops/test';

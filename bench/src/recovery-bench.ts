@@ -6,6 +6,9 @@
  * The load is 20,000 objects of 3 kB that are rewritten all the time, in a file of 370 MB. The peer is `etcdutl snapshot restore` of such a
  * file, as if a snapshot of the last instant existed. `peerOld` is the short chain of `engine-bench.ts`, of which little history is left out.
  * Contestants take turns.
+ *
+ * The backups are compressed with zstd. The time includes the leader election, which takes a random time between 0.1 and 1 s. A restore
+ * that drops history reads the rows twice, but etcd starts faster from the smaller file.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';

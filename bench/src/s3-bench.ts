@@ -6,6 +6,9 @@
  * The peer of the backup is `etcdctl snapshot save`, then `zstd -1` into `mc pipe`. The peer of the recovery is `mc cat` into `zstd -d`,
  * then `etcdutl snapshot restore`. Contestants take turns. A client writes during the backups, on the same disk.
  * Needs disk space of four times the size of the database.
+ *
+ * A quarter of each value is incompressible, and the quota is so large that the restore needs no rewrite. Only etcd-ops verifies the
+ * snapshot; the peer would need `etcdutl snapshot status` for that. etcd spends over 90 % of the CPU time of its start on indexing rows.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

@@ -8,6 +8,8 @@
  * of the database, and `written` leaves out what the client's writes cost an idle disk.
  * Needs root, FUSE, and free space in TMPDIR of twelve times the size of the database.
  * `--followers` moves the data of the other two members to an idle disk, which frees memory for the etcd of a large test restore.
+ *
+ * The daemon compresses and encrypts, and uploads to MinIO. The I/O of the etcd that a test restore starts is not throttled.
  */
 import { rm } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';

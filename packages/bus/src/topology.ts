@@ -137,6 +137,7 @@ function consoleConfigs(replicas?: number): Config[] {
 /** Returns the buckets that an account needs. The account `ops` handles restores, so it needs the task states but not the cluster specs. */
 function bucketConfigs(options: TopologyOptions): Config[] {
   const { replicas } = options;
+  // Task results take about 4 KB per cluster, and a configuration takes 1 to 2 KB, so this is enough for about 6,000 clusters.
   const bytesMax = 32 * MIB;
   const clusters = bucketConfig(CLUSTERS_BUCKET, replicas, bytesMax, 5);
   const owners = {
