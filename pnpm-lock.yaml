@@ -40,8 +40,8 @@ catalogs:
       specifier: 11.1.6
       version: 11.1.6
     '@fastify/helmet':
-      specifier: 13.2.0
-      version: 13.2.0
+      specifier: 13.2.1
+      version: 13.2.1
     '@fastify/rate-limit':
       specifier: 11.3.0
       version: 11.3.0
@@ -79,8 +79,8 @@ catalogs:
       specifier: 0.16.1
       version: 0.16.1
     '@scure/base':
-      specifier: 2.4.0
-      version: 2.4.0
+      specifier: 2.5.1
+      version: 2.5.1
     '@smithy/core':
       specifier: 3.44.0
       version: 3.44.0
@@ -208,8 +208,8 @@ catalogs:
       specifier: 3.4.0
       version: 3.4.0
     zod:
-      specifier: 4.6.7
-      version: 4.6.7
+      specifier: 4.7.2
+      version: 4.7.2
 
 overrides:
   '@azure/identity>@azure/msal-browser': '-'
@@ -365,7 +365,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -399,7 +399,7 @@ importers:
         version: link:../texts
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -427,7 +427,7 @@ importers:
         version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -515,7 +515,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/garbage-collector':
         specifier: workspace:*
@@ -622,7 +622,7 @@ importers:
         version: 12.34.0
       '@scure/base':
         specifier: 'catalog:'
-        version: 2.4.0
+        version: 2.5.1
       '@smithy/core':
         specifier: 'catalog:'
         version: 3.44.0
@@ -646,7 +646,7 @@ importers:
         version: 3.4.0
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/local-servers':
         specifier: workspace:*
@@ -734,7 +734,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/local-servers':
         specifier: workspace:*
@@ -786,7 +786,7 @@ importers:
         version: 10.4.0
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -811,7 +811,7 @@ importers:
         version: 1.1.2
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -854,7 +854,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/local-servers':
         specifier: workspace:*
@@ -882,7 +882,7 @@ importers:
         version: link:../bus
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -907,7 +907,7 @@ importers:
         version: 7.0.0
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -959,7 +959,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1000,7 +1000,7 @@ importers:
         version: link:../kubernetes
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1031,7 +1031,7 @@ importers:
         version: link:../service-kit
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1056,7 +1056,7 @@ importers:
         version: link:../../packages/service-kit
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1105,7 +1105,7 @@ importers:
         version: 11.1.6
       '@fastify/helmet':
         specifier: 'catalog:'
-        version: 13.2.0
+        version: 13.2.1
       '@fastify/rate-limit':
         specifier: 'catalog:'
         version: 11.3.0
@@ -1120,13 +1120,13 @@ importers:
         version: 5.12.10
       fastify-type-provider-zod:
         specifier: 'catalog:'
-        version: 7.0.0(@fastify/swagger@9.10.0)(fastify@5.12.10)(openapi-types@12.1.3)(zod@4.6.7)
+        version: 7.0.0(@fastify/swagger@9.10.0)(fastify@5.12.10)(openapi-types@12.1.3)(zod@4.7.2)
       openid-client:
         specifier: 'catalog:'
         version: 6.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1157,7 +1157,7 @@ importers:
         version: link:../../packages/service-kit
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1191,7 +1191,7 @@ importers:
         version: link:../../packages/service-kit
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1237,7 +1237,7 @@ importers:
         version: 2.0.2(bare-buffer@3.7.4)
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1283,7 +1283,7 @@ importers:
         version: link:../../packages/undo
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1317,7 +1317,7 @@ importers:
         version: link:../../packages/service-kit
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1363,7 +1363,7 @@ importers:
         version: link:../../packages/writer
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1400,7 +1400,7 @@ importers:
         version: link:../../packages/writer
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -1577,7 +1577,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.6.7
+        version: 4.7.2
     devDependencies:
       '@etcd-ops/local-servers':
         specifier: workspace:*
@@ -1830,8 +1830,8 @@ packages:
   '@fastify/forwarded@3.1.2':
     resolution: {integrity: sha512-89WiRG+hW3VQSfCwg4Hb8b43PeyEX15K5+lEfsZ4EUth/FyOjS/lv8HsVuswUNXWiSnxMGNouE/fq/0w3VumHQ==}
 
-  '@fastify/helmet@13.2.0':
-    resolution: {integrity: sha512-2u41U5hR9o1u3HUHLT3Njp7vWuWw+XXw8qCBwVY17pRQAN179YYKiU9f7/qEn1ITabgNTkq/Yk6gmrYPSraagA==}
+  '@fastify/helmet@13.2.1':
+    resolution: {integrity: sha512-MRrH6nA7Xx89yJqYgycvVfzAnXsfoZtpFVRyqy7Kt+WphRDRsnSKjBTHbzruw9sRVGGwW6CcHRliFL7ycRDeiQ==}
 
   '@fastify/merge-json-schemas@0.2.2':
     resolution: {integrity: sha512-d/gx9sRbUCVgGRGzma46wLcwiY8noTqO2Nmjg/vbTARxHRE5bdh5PIL8s97Lt1X7ScRWRW52eVYxwIoPwIdVUA==}
@@ -2644,8 +2644,8 @@ packages:
   '@rolldown/pluginutils@1.1.2':
     resolution: {integrity: sha512-9r1cDtD0TxNBF9lVoW3Xj29xy+K+6581w4SN++wpqCDp+PG7i6hL1iU6H3pxy0ULkApALahn4s8uvN/AsKAIWA==}
 
-  '@scure/base@2.4.0':
-    resolution: {integrity: sha512-thZ1TuJwFwBblOhgsjDKvvGirBxNp+wSvY/DR6tJBJOTDhdAAcHJ8Vbr2eFnqaxeca4+t0i9KBf+uHYGWwZORg==}
+  '@scure/base@2.5.1':
+    resolution: {integrity: sha512-pi38Cjk4fPUzffos11L3gf7w5WQMcY1PUG96T7FNb7OOdUxpvJaKg/SCSU/O8xaDqoJdcfDj1w3bz75wYW6fqQ==}
 
   '@smithy/core@3.44.0':
     resolution: {integrity: sha512-rBz3OHHN1i3rJhfAcYBszUwypKCyMOaSjlssV8ZnIusjsM8qUk4/kqcIejrArQWImLPC3+b4Axi+e0qZYJEzyQ==}
@@ -3615,8 +3615,8 @@ packages:
     resolution: {integrity: sha512-AC/7JofJvZGrrneWNaEnJeOLUx+JlGt7tNa0wZiRPT4MY1wmfKjt2+6O2p2uz2+skll8OZZmJMNqeke7kKbNgQ==}
     hasBin: true
 
-  jose@6.3.2:
-    resolution: {integrity: sha512-UvVSGOCrmuoy7cJSOD4tct89DSWIWemLHtw0A0JvnintS4Kt8WFfefj6zi6LAOMFZiavWQBrPhQRRMCqLIqzTQ==}
+  jose@6.3.3:
+    resolution: {integrity: sha512-3GWciw8gSYkmgVWxdWqUyc3nZsQhP/bAKN3SvX0o3mqfLzJMtzPocrgilCqnRN+fAcOfWVo+nQNZ6UcOGoZTKQ==}
 
   js-base64@2.6.4:
     resolution: {integrity: sha512-pZe//GGmwJndub7ZghVHz7vjb2LgC1m8B07Au3eYqeqv9emhESByMXxaEgkUkEqJe87oBbSniGYoQNIBklc7IQ==}
@@ -3672,8 +3672,8 @@ packages:
     engines: {node: ^20.19.0 || >=22.12.0}
     hasBin: true
 
-  koa-compose@4.1.0:
-    resolution: {integrity: sha512-8ODW8TrDuMYvXRwra/Kh7/rJo9BtOfPc6qO8eAfC80CnCvSjSl0bkRM24X6/XBBEyj0v1nRUQ1LyOy3dbqOWXw==}
+  koa-compose@4.3.1:
+    resolution: {integrity: sha512-g8JWvyv553ojm9N7I3v45M6FT+6iLEARFysh6e3CWXkhrqCcj3qmrdN37OhpGJ0sXtQ27y+ayDOdv1FQsq20UQ==}
 
   koa@3.3.1:
     resolution: {integrity: sha512-SzMFStC6+LiumxgcdTxpmQgk9W8W2Ci40fP5i7E0x1Lep7r6e6MJ52xBd5w8gkXHhpW8EFQVaLJ4bDEVERRgpA==}
@@ -3922,8 +3922,8 @@ packages:
     resolution: {integrity: sha512-iwpZdvW6Umz12ICmu9IYPRxg0tOLGmU3Tq2tKetejCj3oZd7b2nUXwP3a7QA5M9glWy8wlPS1G3RwM/CdsUbdQ==}
     engines: {node: '>=8.0.0'}
 
-  oauth4webapi@3.8.9:
-    resolution: {integrity: sha512-gyn4jpaxyYFm1epl3mwqc1sFShLjT9eq/63JW+Nvk286Lz6FC72pVv/SyhJHxo+sQiHEcjIHs4TtFKX/+Md07A==}
+  oauth4webapi@3.8.11:
+    resolution: {integrity: sha512-LN3v7x3ubNVyVRwzLPTyOlZRE8lBSt1Cc+UBd0XrXmNanbFd0RIRj2HL6um+9jKkulksczsXRIIrqw8PiDeFCQ==}
 
   object-assign@4.1.1:
     resolution: {integrity: sha512-rJgTQnkUnH1sFw8yT6VSU3zD3sWmu6sZhIseY8VX+GRu3P6F7Fu+JNDoXfklElbLJSnc3FUQHVe4cU5hj+BcUg==}
@@ -4620,8 +4620,8 @@ packages:
     resolution: {integrity: sha512-rVksvsnNCdJ/ohGc6xgPwyN8eheCxsiLM8mxuE/t/mOVqJewPuO1miLpTHQiRgTKCLexL4MeAFVagts7HmNZ2Q==}
     engines: {node: '>=10'}
 
-  zod@4.6.7:
-    resolution: {integrity: sha512-g8W2D2kU6a8untc053fX1uVBKzM7yqAxW/3zwk83+6RyF2+SKOuV+c0wBDhUwzV1PaGapmZH+rmcUzPf+3CGwg==}
+  zod@4.7.2:
+    resolution: {integrity: sha512-OtYKG4N0e2nAFMLtARj8N+bvar93mMmJ6aPh7cuPES5rYqzayYmhvUSGQEFV+eS9+G5Wfi5r5SyerZAtjfQJhg==}
 
 snapshots:
 
@@ -5047,7 +5047,7 @@ snapshots:
 
   '@fastify/forwarded@3.1.2': {}
 
-  '@fastify/helmet@13.2.0':
+  '@fastify/helmet@13.2.1':
     dependencies:
       fastify-plugin: 6.0.1
       helmet: 8.3.1
@@ -5599,7 +5599,7 @@ snapshots:
 
   '@rolldown/pluginutils@1.1.2': {}
 
-  '@scure/base@2.4.0': {}
+  '@scure/base@2.5.1': {}
 
   '@smithy/core@3.44.0':
     dependencies:
@@ -5825,7 +5825,7 @@ snapshots:
       '@noble/curves': 2.5.2
       '@noble/hashes': 2.5.1
       '@noble/post-quantum': 0.5.4
-      '@scure/base': 2.4.0
+      '@scure/base': 2.5.1
 
   agent-base@7.1.4: {}
 
@@ -6237,13 +6237,13 @@ snapshots:
 
   fastify-plugin@6.0.1: {}
 
-  fastify-type-provider-zod@7.0.0(@fastify/swagger@9.10.0)(fastify@5.12.10)(openapi-types@12.1.3)(zod@4.6.7):
+  fastify-type-provider-zod@7.0.0(@fastify/swagger@9.10.0)(fastify@5.12.10)(openapi-types@12.1.3)(zod@4.7.2):
     dependencies:
       '@fastify/error': 4.3.0
       '@fastify/swagger': 9.10.0
       fastify: 5.12.10
       openapi-types: 12.1.3
-      zod: 4.6.7
+      zod: 4.7.2
 
   fastify@5.12.10:
     dependencies:
@@ -6300,7 +6300,7 @@ snapshots:
       package-manager-detector: 1.11.0
       parse-standard-args: 0.3.0(@clack/prompts@1.9.1)
       tinyexec: 1.6.0
-      zod: 4.6.7
+      zod: 4.7.2
     transitivePeerDependencies:
       - '@clack/prompts'
 
@@ -6497,7 +6497,7 @@ snapshots:
 
   jiti@2.7.0: {}
 
-  jose@6.3.2: {}
+  jose@6.3.3: {}
 
   js-base64@2.6.4: {}
 
@@ -6579,7 +6579,7 @@ snapshots:
     transitivePeerDependencies:
       - '@clack/prompts'
 
-  koa-compose@4.1.0: {}
+  koa-compose@4.3.1: {}
 
   koa@3.3.1:
     dependencies:
@@ -6594,7 +6594,7 @@ snapshots:
       fresh: 0.5.2
       http-assert: 1.5.0
       http-errors: 2.0.1
-      koa-compose: 4.1.0
+      koa-compose: 4.3.1
       mime-types: 3.0.2
       on-finished: 2.4.2
       parseurl: 1.3.3
@@ -6779,7 +6779,7 @@ snapshots:
 
   node-hex@1.0.1: {}
 
-  oauth4webapi@3.8.9: {}
+  oauth4webapi@3.8.11: {}
 
   object-assign@4.1.1: {}
 
@@ -6790,7 +6790,7 @@ snapshots:
   oidc-provider@9.13.3:
     dependencies:
       debug: 4.4.3
-      jose: 6.3.2
+      jose: 6.3.3
       koa: 3.3.1
     transitivePeerDependencies:
       - supports-color
@@ -6818,8 +6818,8 @@ snapshots:
 
   openid-client@6.9.1:
     dependencies:
-      jose: 6.3.2
-      oauth4webapi: 3.8.9
+      jose: 6.3.3
+      oauth4webapi: 3.8.11
 
   os-name@1.0.3:
     dependencies:
@@ -7510,4 +7510,4 @@ snapshots:
 
   yocto-queue@0.1.0: {}
 
-  zod@4.6.7: {}
+  zod@4.7.2: {}

@@ -17,7 +17,7 @@ catalog:
   '@azure/storage-blob': 12.34.0
   '@clack/prompts': 1.9.1
   '@fastify/cookie': 11.1.6
-  '@fastify/helmet': 13.2.0
+  '@fastify/helmet': 13.2.1
   '@fastify/rate-limit': 11.3.0
   '@fastify/static': 11.0.0
   '@fastify/swagger': 9.10.0
@@ -30,7 +30,7 @@ catalog:
   '@peculiar/asn1-schema': 3.3.0
   '@peculiar/asn1-x509': 3.3.0
   '@prometheus-io/client': 0.16.1
-  '@scure/base': 2.4.0
+  '@scure/base': 2.5.1
   '@smithy/core': 3.44.0
   '@tanstack/react-query': 5.109.1
   '@tanstack/react-virtual': 3.15.8
@@ -73,7 +73,7 @@ catalog:
   vitest: 5.1.0
   yaml: 2.9.1
   yauzl: 3.4.0
-  zod: 4.6.7
+  zod: 4.7.2
   '@codemirror/commands': 6.11.2
   '@codemirror/state': 6.7.6
   '@codemirror/view': 6.45.0

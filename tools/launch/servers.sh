@@ -5,7 +5,7 @@
 etcd_version=3.5.37
 nats_server_version=2.15.4
 # The Go that builds nats-server. The packages ship that build, with this Go's standard library in it.
-nats_go_version=1.27.3
+nats_go_version=1.27.5
 
 # True if the file is executable and is not an etcd older than 3.4. Ubuntu 22.04, for example, has etcd 3.3.
 is_usable() {
