@@ -40,11 +40,18 @@ export async function newPage(browser: Browser, options: BrowserContextOptions =
   return await context.newPage();
 }
 
+/** Replaces the demo's temporary backup directory in the page's commands with the directory that the manual uses. */
+const SHOW_USUAL_BUCKET = String.raw`{
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) texts.currentNode.data = texts.currentNode.data.replace(/\S+etcd-ops-demo-\S+/, '/var/backups/etcd');
+}`;
+
 /** Writes an image of the manual into the folder that ETCD_OPS_TEST_IMAGES names, if it is set. */
 export async function imageForManual(page: Page, name: string, height?: number): Promise<void> {
   const folder = process.env['ETCD_OPS_TEST_IMAGES'];
   if (folder === undefined) return;
   mkdirSync(folder, { recursive: true });
+  await page.evaluate(SHOW_USUAL_BUCKET);
   const size = page.viewportSize()!;
   await page.screenshot({
     path: join(folder, `console-${name}.png`),

@@ -4,9 +4,10 @@ import type { ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
-import { readable, readableKey } from '../keys/readable.ts';
+import { readable } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { TableHead } from '../parts/table-head.tsx';
+import { auditDetails, auditOutcome } from './audit-details.ts';
 import { useRecordTexts } from './record-texts.ts';
 
 export function AuditPage(): ReactNode {
@@ -58,13 +59,6 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
   const { language } = usePreferences();
   // `action` is an HTTP method and a route. Its text is found by the method and the route's last part, as in `POST pins`.
   const actionKey = `${action.split(' ')[0]} ${action.split('/').findLast((part) => part !== '')}`;
-  const details = Object.entries(about).map(
-    ([what, value]) =>
-      `${what} ${[value]
-        .flat()
-        .map((one) => (one === '' ? '""' : readableKey(String(one))))
-        .join(', ')}`,
-  );
   return (
     <tr>
       <td>
@@ -80,9 +74,13 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
       <td>{readable(cluster)}</td>
       <td title={action}>{texts.actions[actionKey] ?? action.replace(/\/api\/v1(?:\/clusters\/:cluster)?/, '')}</td>
       <td className="long">
-        <code>{details.join('; ')}</code>
+        {auditDetails(about, language).map(([label, value], index) => (
+          <span key={index} className="audit-detail">
+            <span className="soft">{label}</span> {value}{' '}
+          </span>
+        ))}
       </td>
-      <td className={outcome === 'ok' ? undefined : 'late'}>{outcome === 'ok' ? texts.ok : outcome}</td>
+      <td className={outcome === 'ok' ? undefined : 'late'}>{auditOutcome(outcome, about, language)}</td>
     </tr>
   );
 }

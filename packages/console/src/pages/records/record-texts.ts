@@ -14,7 +14,6 @@ const EN = {
   nothing: 'Nothing is recorded yet.',
   columns: ['Time', 'User', 'Cluster', 'Action', 'Details', 'Outcome'],
   byLink: 'by link',
-  ok: 'Done',
   older: 'Show older entries',
   /** The labels of audited actions, keyed by the HTTP method and the end of the route. */
   actions: {
@@ -58,7 +57,6 @@ const ZH: typeof EN = {
   nothing: '尚无记录。',
   columns: ['时间', '用户', '集群', '操作', '对象', '结果'],
   byLink: '通过链接',
-  ok: '完成',
   older: '显示更早的记录',
   actions: {
     'POST session': '登录',
