@@ -4,10 +4,7 @@ import type { ReactNode } from 'react';
 import { manualSection } from './manual-section.ts';
 
 /** The runbooks. They are bundled with the pages, because the console may have no internet access in an emergency. */
-const PAGES = import.meta.glob<string>(
-  '../../../../../docs/**/operations/{database-full,deleted,encryption,maintenance,member-lost,members-split,mirror,monitoring,quorum-lost,restore,retention}.md',
-  { query: '?raw', import: 'default' },
-);
+const PAGES = import.meta.glob<string>('../../../../../docs/**/operations/*.md', { query: '?raw', import: 'default' });
 
 /** Renders a link as plain text, because it leads to a page of the manual that the console does not serve. */
 function Words({ children }: { children?: ReactNode }): ReactNode {
