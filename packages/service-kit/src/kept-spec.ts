@@ -74,8 +74,9 @@ type RecordOptions = Omit<SpecArrival, 'host'> &
 
 /**
  * Saves a cluster's spec beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the backup store. The
- * store is not contacted if the previous task of this kind saved the same spec. This function never throws, because the task itself has
- * succeeded. The result holds the fingerprint of the saved spec, or is empty if the next task must try again.
+ * store is contacted once after each start of the process, and then only if the previous task of this kind did not save the same spec.
+ * This function never throws, because the task itself has succeeded. The result holds the fingerprint of the saved spec, or is empty if
+ * the next task must try again.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const {

@@ -39,7 +39,7 @@ const CAUSES = ['beyond-policy', 'unneeded', 'superseded', 'stranded', 'orphan']
 const STAGES = ['marked', 'waiting', 'held', 'refused'] as const;
 
 /**
- * Creates the garbage collector, the only service that deletes from repositories. It removes the backups that the retention policy of a
+ * Creates the garbage collector, the only service that deletes expired backups. It removes the backups that the retention policy of a
  * cluster, or of one of the cluster's secondary stores, no longer keeps.
  */
 export function createGarbageCollectorService(

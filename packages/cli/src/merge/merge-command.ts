@@ -8,8 +8,8 @@ export const mergeCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'merge small deltas into larger ones', zh: '将小的增量备份合并为大的' },
   description: {
-    en: 'Merges the deltas (incremental backups) of each completed time window into one delta, so that restores read fewer objects. The windows are five minutes, then an hour, then a day. It needs no etcd and deletes nothing; garbage collection deletes the small deltas after its grace period. It is safe to run during a restore or another merge. It exits with code 3 if there is nothing to merge.',
-    zh: '将已结束的时间窗口内的增量备份合并为一个：先按 5 分钟，再按小时，再按天，使长链只需读取少量对象。不需要 etcd，也不删除任何内容：被覆盖的小增量由垃圾回收在宽限期后清理。合并时可同时恢复。无事可做时退出码为 3。',
+    en: 'Merges the deltas (incremental backups) of each completed time window into one delta, so that restores read fewer objects. The windows are five minutes, then an hour, then a day. It needs no etcd and deletes nothing; garbage collection deletes the small deltas a day later. It is safe to run during a restore or another merge. It exits with code 3 if there is nothing to merge.',
+    zh: '将已结束的时间窗口内的增量备份合并为一个：先按 5 分钟，再按小时，再按天，使长链只需读取少量对象。不需要 etcd，也不删除任何内容：被覆盖的小增量由垃圾回收在一天后清理。合并时可同时恢复。无事可做时退出码为 3。',
   },
   flags: mergeFlags,
   help: {
