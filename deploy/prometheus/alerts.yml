@@ -72,14 +72,14 @@ groups:
         annotations:
           summary: 'The history of {{ $labels.cluster }} has diverged from its backups'
           description: 'The cluster does not continue from the last backed-up revision, and no restore explains this. It may have restarted empty or from an old disk. Backups continue on a new timeline, and the old timeline can still be restored.'
-          runbook_url: docs/operations/restore.md#a-fork-after-a-restore
+          runbook_url: docs/operations/diverged.md#a-fork-after-a-restore
       - alert: EtcdOpsKeysLost
         expr: 'time() - max by (cluster, what) (etcdops_last_loss_timestamp_seconds) < 3600'
         labels: { severity: critical }
         annotations:
           summary: 'Most keys of {{ $labels.cluster }} are gone, or its endpoints belong to a different cluster'
           description: 'The latest full snapshot has far fewer keys than the previous one, or comes from a different cluster. The previous state can still be restored. Run `etcd-ops check` to find that state.'
-          runbook_url: docs/operations/restore.md#most-keys-are-gone
+          runbook_url: docs/operations/diverged.md#most-keys-are-gone
       - alert: EtcdOpsDeletion
         # The alert resolves early if the cluster has been checked and has no deletion problem, because the keys are back or the deletion
         # was accepted.

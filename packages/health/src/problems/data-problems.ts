@@ -45,7 +45,7 @@ export const DATA_PROBLEMS = {
   'keys-lost': problemKind<{ keys: number; keysBefore: number } & Before>({
     severity: 'critical',
     state: 'keys-lost',
-    page: 'restore.md#most-keys-are-gone',
+    page: 'diverged.md#most-keys-are-gone',
     describe: ({ keys, keysBefore, ...before }) => ({
       message:
         // If at least half of the keys remain, the loss is that of the history.
@@ -61,7 +61,7 @@ export const DATA_PROBLEMS = {
 
   'cluster-replaced': problemKind<{ clusterId: string; clusterIdBefore: string } & Before>({
     severity: 'critical',
-    page: 'restore.md#a-fork-after-a-restore',
+    page: 'diverged.md#a-fork-after-a-restore',
     describe: ({ clusterId, clusterIdBefore, ...before }) => ({
       message: {
         en: `The endpoints now belong to a different cluster: the cluster ID changed from ${clusterIdBefore} to ${clusterId}.`,
@@ -158,7 +158,7 @@ function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
     if (command === undefined) return { en: '', zh: '' };
     return {
       en: 'The state before the deletion is not pinned (protected from automatic cleanup). ',
-      zh: '删除前的状态未被固定。',
+      zh: '删除前的状态未被固定，可能被自动清理。',
     };
   }
   const until = formatTime(pinnedUntil ?? '');
@@ -184,12 +184,12 @@ function adviseAfterLoss({
   const flags = `--revision ${before.revision} --timeline ${before.timeline}`;
   const restorable = {
     en: `The state from before the loss can be restored with ${flags}.`,
-    zh: `此前的状态可以恢复：${flags}。`,
+    zh: `数据丢失前的状态可以恢复：${flags}。`,
   };
   const unpinned = isSameTimeline
     ? {
         en: 'The alarm clears when retention deletes the backups of the state before the loss. Pin that state to protect it from deletion.',
-        zh: '保留策略清理该状态后，告警结束。固定点会推迟清理。',
+        zh: '保留策略删除数据丢失前状态的备份后，告警结束。请固定该状态，以免它被删除。',
       }
     : {
         en: 'The daemon will pin the earlier state (protect it from deletion) when it uploads the next incremental backup.',
@@ -200,7 +200,7 @@ function adviseAfterLoss({
       ? unpinned
       : {
           en: `If the loss was intended, remove the pin that protects that state from deletion: ${say.command('unpin', pin)}.`,
-          zh: `若属有意更改，请解除固定：${say.command('unpin', pin)}。`,
+          zh: `若这些数据是有意清除的，请解除保护该状态不被删除的固定点：${say.command('unpin', pin)}。`,
         };
   // Do not end the advice with `unpin`, because users may copy the last command without reading. `unpin` lets retention delete the state
   // before the loss, which cannot be undone.

@@ -101,7 +101,7 @@ export const REPOSITORY_PROBLEMS = {
 
   'other-cluster': problemKind<{ stored: string; live: string }>({
     severity: 'critical',
-    page: 'restore.md#two-clusters-one-repository',
+    page: 'diverged.md#two-clusters-one-repository',
     describe: ({ stored, live }) => ({
       message: {
         en: `The newest full snapshot belongs to the cluster ${stored}, but the endpoints lead to the cluster ${live}.`,

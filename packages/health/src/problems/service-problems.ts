@@ -311,7 +311,7 @@ export const SERVICE_PROBLEMS = {
 
   'repository-disputed': problemKind<Omit<Dispute, 'before'>>({
     severity: 'critical',
-    page: 'restore.md#a-cloned-or-reverted-host',
+    page: 'diverged.md#a-cloned-or-reverted-host',
     describe: ({ host, rival, timeline, isSettled }) =>
       isSettled
         ? {
