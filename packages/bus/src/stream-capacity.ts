@@ -57,6 +57,7 @@ export async function measureUnreservedBytes(
 ): Promise<number | undefined> {
   const isStandalone = await checkStandalone(bus);
   // `connect_urls` lists the nodes. The probe asks for more replicas than there are nodes, so that it always fails.
+  // The list is missing with `no_advertise`, which the official NATS Helm chart sets.
   if (!isStandalone && (replicas >= REPLICAS_MAX || bus.nc.info?.connect_urls?.length !== replicas)) return undefined;
   // Returns undefined if NATS refuses the probe for an unexpected reason.
   const fits = async (bytes: number): Promise<boolean | undefined> => {

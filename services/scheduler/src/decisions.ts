@@ -47,6 +47,7 @@ export function needsTiebreaker(result: TaskResult): boolean {
   return result.cause !== 'proof' && readSuccess('full', result).edge?.verdict === 'failed';
 }
 
+/** The delay before a retry starts here and doubles, up to a minute during an outage, when a retry is cheap, and otherwise an hour. */
 const RETRY_PAUSE_MS_FIRST = 30_000;
 const OUTAGE_PAUSE_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 3_600_000;

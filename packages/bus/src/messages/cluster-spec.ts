@@ -68,7 +68,7 @@ const snapshotsFields = z.strictObject({
     .default(parseDuration(SPEC_DEFAULTS['snapshots.deltaPeriodMs'])),
   /** A delta is uploaded ahead of schedule when the changes that are waiting for upload reach this many bytes. */
   deltaBytesMax: bytesSchema.default(SPEC_DEFAULTS['snapshots.deltaBytesMax']),
-  /** Allows a full snapshot from a member without quorum, as a last backup of a failing cluster. */
+  /** Allows a full snapshot from a member without quorum, as a last backup of a failing cluster. It is marked as `stale`. */
   allowStale: z.boolean().exactOptional(),
 });
 
