@@ -130,7 +130,7 @@ fleet:
   # The resources per service, such as { uploader: { limits: { memory: 1Gi } } }.
   resources: {}
   # The maximum size of the temporary files that the uploader and the restorer keep on their node's disk, such as { restorer: 128Gi }. The
-  # default is 64Gi.
+  # default is 64Gi. If the pod's ephemeral-storage limit is lower, the service stays within that limit.
   spoolSize: {}
   # The volume to which the restorer writes restores that are requested over NATS. `helm uninstall` keeps this volume.
   restored: { size: 64Gi, className: '' }
