@@ -23,7 +23,10 @@ export interface InspectOptions {
   probe: boolean;
   /** Whether to also test every store feature that backups rely on. It requires `probe`. */
   fullProbe?: boolean | undefined;
-  /** Whether the probe also tests a multipart upload, which full snapshots use. The test uploads one whole part, by default 5 MiB. */
+  /**
+   * Whether the probe also tests a multipart upload, which full snapshots use. The test uploads one whole part, by default 5 MiB.
+   * In a bucket with Object Lock, a version of that object remains until its lock expires.
+   */
   multipart?: boolean;
   signal: AbortSignal;
 }

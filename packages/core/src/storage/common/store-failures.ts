@@ -142,6 +142,7 @@ const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
     en: 'Restore the object first from the archive storage class (`aws s3api restore-object`, `ossutil restore`). That takes hours; try again afterwards. Also remove the lifecycle rule that archives backups.',
     zh: '请先解冻该对象（`aws s3api restore-object`、`ossutil restore`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
   },
+  // This applies to buckets in mainland China, for Alibaba Cloud accounts that were opened since March 2025.
   PublicEndpointForbidden: {
     en: 'This account is not allowed to use the public endpoint of OSS. Inside Alibaba Cloud, use --store-endpoint oss-REGION-internal.aliyuncs.com. Elsewhere, bind your own domain to the bucket, and use that domain as the endpoint, with --store-addressing cname.',
     zh: '该账号不能使用 OSS 的外网 endpoint。在阿里云内请使用 --store-endpoint oss-REGION-internal.aliyuncs.com；在云外请为 bucket 绑定自定义域名，以它为 endpoint 并加上 --store-addressing cname。',

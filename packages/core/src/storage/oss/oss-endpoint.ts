@@ -25,7 +25,7 @@ const REGION_OF_HOST = /^(?:[^.]+\.)?oss-([a-z]{2}-[a-z0-9-]+?)(?:-internal)?\.a
 /**
  * Parses the endpoint `given`. The scheme defaults to https. If the host name begins with the bucket name, that prefix is removed. Without
  * an endpoint, the region's public endpoint is used. By default, requests put the bucket name before the host, or into the path if the host
- * is an IP address.
+ * is an IP address. The earlier etcd-ops, written in Go, used http for an endpoint without a scheme.
  */
 export function parseOssEndpoint(
   given: string | undefined,

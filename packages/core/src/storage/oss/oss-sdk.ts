@@ -118,7 +118,7 @@ export function ossSdk(
       secure: url.startsWith('https:'),
       cname: addressing === 'cname',
       sldEnable: addressing === 'path',
-      // V4 signatures need a region; without one, only the older signature is possible.
+      // V4 signatures need a region; without one, only the older signature is possible, which OSS rejects for new accounts.
       ...(region === undefined ? {} : { region: `oss-${region}`, authorizationV4: true }),
       urllib: transport,
       retryMax: 0,

@@ -73,6 +73,7 @@ export class S3SettingsSource {
 
   /**
    * Reads the SSE-C encryption key. It is stored with the credentials, as in Gardener's etcd-backup-restore.
+   * Since April 2026, Amazon blocks SSE-C uploads by default in new buckets, and in accounts that had no SSE-C objects at that time.
    * @throws EtcdOpsError if only one of the key and its algorithm is present.
    */
   #customerKeyOf(values: CredentialValues): Pick<S3Settings, 'customerKey'> {
