@@ -239,6 +239,7 @@ function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): Che
     zh: `请释放空间，或减少保留量（${say.command('gc', 'plan')}）。`,
   });
   if (freeBytes < newestFullBytes) return fail({ ...about, why, remedy, code: 'DISK_FAILED' });
+  // Warn while fewer than three more full snapshots fit, so that there is time to free up space before backups fail.
   const spaceIsTight = freeBytes < 3 * newestFullBytes;
   return spaceIsTight ? warn({ ...about, why, remedy, code: 'DISK_FAILED' }) : ok({ ...about, why });
 }

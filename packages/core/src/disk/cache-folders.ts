@@ -10,7 +10,7 @@ const registeredFolders = new Set<string>();
 
 /**
  * Registers the cache in `directory`, and returns the folder that holds its entries. When this process runs short of disk space, it deletes
- * entries of registered caches.
+ * entries of registered caches. Each user of the host has a separate cache, so a process deletes only the entries of its own user.
  */
 export function registerCache(directory: string): string {
   const folder = join(resolve(directory), CACHE_FOLDER);

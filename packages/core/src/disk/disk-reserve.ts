@@ -29,6 +29,7 @@ const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
 /** The space for one WAL file, and for the growth of the database while that file fills. `shareMax` caps it on a tiny disk. */
 const WAL_SPACE = { bytes: 64 * MIB, shareMax: 0.125 };
+/** The share of the free space that routine work may use inside the default reserve, so that small jobs still run on a full disk. */
 const SHARE_OF_FREE = 0.1;
 /** On a disk that etcd does not use, this much stays free for a daemon's NATS and for small records. */
 const MARGIN_BYTES = 16 * MIB;
