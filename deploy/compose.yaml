@@ -23,7 +23,7 @@ x-etcd-ops: &etcd-ops
   user: '1000:1000'
   tmpfs: ['/tmp:size=64m,mode=1777']
 
-# TZ applies to the times that users enter and read. Schedules use `timezone` in clusters.yaml.
+# TZ applies to the times that users enter and read. The shell's TZ overrides the one in .env. Schedules use `timezone` in clusters.yaml.
 x-locale: &locale
   TZ: ${TZ:-UTC}
   LANG: ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}}

@@ -1,7 +1,7 @@
 #!/bin/sh
 # This is the entry point of the service `cli`. It sets up ssh with the files that `docker compose run` has mounted: a directory like ~/.ssh
-# or a single key at /ssh, and the agent's socket at /ssh-agent (docs/operations/fleet.md). Only their owner and root can open these files,
-# so the container may start as root. The command itself still runs as the services' user, who owns the backups.
+# or a single key at /ssh, and the agent's socket at /ssh-agent (docs/operations/compose-fleet.md). Only their owner and root can open
+# these files, so the container may start as root. The command itself still runs as the services' user, who owns the backups.
 set -eu
 PATH=/fleet/bin:$PATH:/opt/etcd
 folder=/home/node/.ssh

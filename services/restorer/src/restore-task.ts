@@ -178,6 +178,7 @@ async function restoreInto(
       ...(startFiles.length > 0 && { startFiles, startNotes }),
       next: step?.advice ?? `${describeNext(task, taskPlan)} The restored files are on ${hostname()}.`,
       ...(step && { steps: [step.line] }),
+      // `expiresAt` tells the requester when the restored directories will be deleted if they stay unused.
       ...(expiresAt !== undefined && { expiresAt }),
     });
     return { ...summary, startTexts: startFiles.length > 0 ? startTexts : undefined };

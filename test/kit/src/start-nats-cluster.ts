@@ -81,7 +81,7 @@ export async function startNatsCluster(options: StartNatsClusterOptions = {}): P
 
 /**
  * Waits until the leader lists all three nodes and each node responds. After a simultaneous start, nats-server 2.10 sometimes misses one
- * node. A stream with three replicas then cannot be created until that node is restarted (docs/operations/fleet.md).
+ * node. A stream with three replicas then cannot be created until that node is restarted (deploy/nats/README.md).
  */
 async function becomeMembers(servers: readonly NatsProcess[], monitorPorts: readonly number[]): Promise<void> {
   for (let restarts = 0; ; restarts++) {

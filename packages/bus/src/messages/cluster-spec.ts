@@ -204,7 +204,7 @@ export const clusterSpecFields = z.strictObject({
   auth: credentialSchema.exactOptional(),
   /**
    * The etcd user for snapshots, defragmentation and auth status, which needs the role `root`. It is also used for capture if `auth` is
-   * absent.
+   * absent. Some etcd versions also require `root` to read the status, the member list and the alarms.
    */
   maintenanceAuth: credentialSchema.exactOptional(),
   store: storeSpecSchema(),

@@ -1,6 +1,7 @@
 /**
  * The limits of a service's pod. Exceeding a limit does not make a write or an allocation fail. Instead, the kubelet evicts the pod or the
  * kernel kills the container, which stops the work for all clusters. So a job that would exceed a limit is rejected in advance.
+ * The kubelet also evicts pods when the node's disk is nearly full. A pod cannot read that threshold, so it is not among these limits.
  */
 import { resolve, sep } from 'node:path';
 import { allocatedBytes } from './cache-folders.ts';

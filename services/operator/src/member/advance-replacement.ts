@@ -72,6 +72,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
     const why =
       error instanceof TaskFailure || error instanceof TaskWaits ? error.message : describeThrown(error, run.surface);
     // etcd refuses changes for some seconds after a member has left or joined, so most of its refusals are retried.
+    // NOTHING_TO_DO means that the member is healthy, so the task fails instead of replacing it.
     const isFinal =
       error instanceof TaskFailure ||
       isKubernetesError(error, 400, 403, 422) ||

@@ -20,7 +20,7 @@ import type { Site, SiteCluster } from './site.ts';
 const BUDGET_MS = { delta: 20_000, full: 10_000, restore: 10_000 };
 /** The time for NATS to elect leaders, and for clients to reconnect, when one of three nodes leaves or returns. Budgets exclude it. */
 const ELECTION_MS = 20_000;
-/** A node that hangs loses requests for `forMs`, and a task among them begins `lateMs` late (docs/operations/fleet.md). */
+/** A node that hangs loses requests for `forMs`, and a task among them begins `lateMs` late (deploy/nats/README.md). */
 const HANG = { forMs: 40_000, lateMs: 30_000 };
 const GIVE_UP_MS = 60_000;
 const POLL_MS = 1_000;
