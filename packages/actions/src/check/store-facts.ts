@@ -60,6 +60,7 @@ export async function readStoreFacts(
   };
 }
 
+/** Runs the tests of --full-probe. An Azure container with an immutability policy keeps about 20 test objects until a later check. */
 async function tryBehaviours(store: ObjectStore, { cluster, spec, signal }: InspectOptions): Promise<BehaviourFacts> {
   const prefix = `${probePrefix(cluster)}${randomBytes(8).toString('hex')}/`;
   const partBytes = spec.provider === 'Local' ? undefined : spec.partBytes;

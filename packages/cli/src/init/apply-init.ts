@@ -99,6 +99,7 @@ const STEPS: Record<InitStep, Step> = {
     isDue: (plan) => isHost(plan) && plan.draft.has('notifyUrlFile', 'notifyCommand', 'heartbeatUrlFile'),
     run: async (plan, context) => {
       const { notifyLanguage } = parseSettings(plan.draft.values);
+      // Each host announces a key rotation once. The notification is an event of type `test`.
       const notice = plan.isRotation ? ['--text', rotationNotice(plan.name, notifyLanguage)] : [];
       await runOwnCommand(['notify', 'test', ...notice], plan, context);
       await confirmDelivery(context);

@@ -23,7 +23,7 @@ const KEYS_REPLACED = 2;
  * Plans `init --rotate-key`. Backups are encrypted to two age keys: the user's recovery key, and the daemon's encryption key. Both are
  * replaced, because the bucket holds a copy of the old daemon key that the old recovery key can decrypt. Each host derives the new daemon
  * key from the new recovery key, so all hosts get an identical key. The hosts can therefore rotate their keys in any order, and need not
- * trust the bucket.
+ * trust the bucket. The later steps of `init` re-encrypt the shared secrets in the bucket, and the Kubernetes certificates and keys.
  */
 export async function rotateKeys(
   { given, draft, warnings }: InitContext,

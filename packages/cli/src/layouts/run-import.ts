@@ -29,7 +29,10 @@ const HEX_ID = /^(?:0x)?([0-9a-f]{1,16})$/i;
 /** Matches a cluster ID in decimal, as etcdctl prints it. A hexadecimal ID has at most 16 digits, so it never matches. */
 const DECIMAL_ID = /^\d{17,20}$/;
 
-/** Runs `etcd-ops import`: converts snapshot files or another tool's backups into a repository of etcd-ops. */
+/**
+ * Runs `etcd-ops import`: converts snapshot files or another tool's backups into a repository of etcd-ops. Gardener's etcd-backup-restore
+ * uploads a final delta when it stops, so a migration repeats the import after that.
+ */
 export async function runImport(options: ImportOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;

@@ -5,7 +5,7 @@ import { endsWithin, monotonicMs, stretched, withTimeout } from '@etcd-ops/core'
 
 /**
  * The interval between inspections of a repository. An inspection lists the newest objects in each folder, and is the only way to detect
- * changes that other programs make to a store.
+ * changes that other programs make to a store. Each instance of the restorer inspects every repository, and so adds to the requests.
  */
 const PERIOD_MS = 10 * 60_000;
 /** In a large fleet, the inspection interval is this value times the number of clusters. For a thousand clusters, that is one hour. */

@@ -120,6 +120,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   // deleted from that view.
   const needsHold = !dryRun && source.asOfMs === undefined;
   await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
+  // Every copy lists both stores, so it costs requests even if nothing is new.
   const sides: CopySides = {
     source: await readSide(source, cluster, signal),
     target: await readSide(target, cluster, signal),

@@ -83,7 +83,7 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
 
 /**
  * Returns the objects that must be kept because a full snapshot's manifest is temporarily unreadable. That snapshot may need these objects
- * once its manifest is readable again.
+ * once its manifest is readable again. A lifecycle rule that archives manifests can therefore keep expired backups from being deleted.
  */
 function neededByUnavailable(inventory: Inventory): Map<string, string> {
   const needed = unknownSpans(inventory).flatMap(({ timeline, from, to }) => {

@@ -20,7 +20,8 @@ const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 /**
  * Returns a view of a versioned store as it was at a given time, by the store's clock. Nothing can be written or deleted through the view,
  * but locks can be read and extended. Closing the view closes the store. Amazon S3 and OSS record times in whole seconds, so a view from
- * before a deletion omits the objects that were uploaded in the same second as that deletion.
+ * before a deletion omits the objects that were uploaded in the same second as that deletion. The view can be combined with `--time`,
+ * which selects a past state of etcd from the backups in the view.
  * @throws EtcdOpsError CONFIG_INVALID if the store keeps no versions. Without this error, the store's current content would be mistaken for
  * its past content.
  */

@@ -65,6 +65,7 @@ export class GcsSettingsSource {
     }
     const location = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
     const path = location === undefined ? undefined : await findCredentialFile(location);
+    // A configured endpoint comes first, then the file next to the credentials, and then STORAGE_EMULATOR_HOST.
     const endpoint = originOf(
       this.#spec.endpoint ??
         (await readEndpointFile(path)) ??

@@ -25,6 +25,7 @@ export async function openOssBucket(
   const http = await httpOptionsOf(spec, env);
   const credentials = await chain.get();
   const fromEnvironment = ossAddressFromEnvironment();
+  // A flag overrides the credentials, which override the environment. The region of a profile also comes before the environment.
   const locate = (found: OssCredentials): OssEndpoint =>
     parseOssEndpoint(spec.endpoint ?? found.endpoint ?? fromEnvironment.endpoint, {
       bucket,

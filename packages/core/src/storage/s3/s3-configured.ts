@@ -28,6 +28,7 @@ export async function configuredAddress(
   const { configFile, credentialsFile } = await loadSharedConfigFiles(files);
   const name = profile ?? nonEmpty(environment['AWS_PROFILE']) ?? 'default';
   const settings: Readonly<Record<string, string | undefined>> = { ...credentialsFile[name], ...configFile[name] };
+  // AWS_REGION overrides the profile's region, and AWS_DEFAULT_REGION comes last.
   const region =
     nonEmpty(environment['AWS_REGION']) ?? nonEmpty(settings['region']) ?? nonEmpty(environment['AWS_DEFAULT_REGION']);
   const ignoresEndpoints =

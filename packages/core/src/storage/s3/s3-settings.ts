@@ -65,7 +65,9 @@ export class S3SettingsSource {
     const configured = isAmazon(givenEndpoint)
       ? await (this.#configured ??= configuredAddress(this.#environment, spec.credentials?.profile))
       : {};
+    // For both values, a flag overrides the credentials, which override the SDK's configuration.
     const endpoint = givenEndpoint ?? withScheme(configured.endpoint);
+    // A region in the endpoint's host name comes before the region in the SDK's configuration.
     const region = spec.region ?? values['region'] ?? regionOfEndpoint(endpoint) ?? configured.region;
     // Most servers other than Amazon's have no regions, but a signature needs one.
     return { endpoint, region: region ?? (isAmazon(endpoint) ? undefined : 'us-east-1') };
