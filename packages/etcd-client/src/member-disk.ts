@@ -99,7 +99,10 @@ async function readFolderSpaces(paths: readonly string[], mounts: Mount[]): Prom
   return spaces.filter((space): space is FolderSpace => space.freeBytes !== undefined);
 }
 
-/** Returns the free space for a directory. A data directory is often inaccessible, so another on its file system may be measured. */
+/**
+ * Returns the free space for a directory. A data directory is often inaccessible, so another on its file system may be measured. A disk
+ * that is mounted only under an inaccessible directory cannot be measured, even if the data directory is a symbolic link to that mount.
+ */
 async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number | undefined> {
   const device = mountAt(resolveLinks(directory), mounts)?.device;
   const parents = parentsOf(resolveLinks(directory)).filter((path) => mountAt(path, mounts)?.device === device);

@@ -123,7 +123,8 @@ const RULES: readonly FenceRule[] = [
   { kind: 'file', from: ['disputing'], when: isNewlyContradicted, to: 'disputing', reason: 'diverged' },
 
   // Fence a clone, which is detected by a second process that uses the same writer id. This works only for a single daemon, because the
-  // processes of a fleet share their id by design.
+  // processes of a fleet share their id by design. The original may be fenced instead of the clone, if it was renamed or if both hosts have
+  // the same name and timeline.
   { kind: 'file', from: ['free'], when: (seen) => seen.isIdInUse, to: 'fenced', reason: 'cloned' },
 
   // In a dispute, the host that was active before is backed up separately until the user chooses one of the two histories. This needs a

@@ -47,6 +47,9 @@ interface OriginOptions {
  * The search runs only on a new timeline or after a revision bump. It first compares the snapshot's rows with the backups, within a time
  * limit, and then falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when
  * retention deletes the timeline's first snapshot.
+ *
+ * Comparing rows needs the key that decrypts the backups, and a key version that both the snapshot and the backups have. If the restore
+ * cannot be confirmed, it may be reported as a loss of keys or as a gap.
  */
 export async function findOrigins(
   { path, timeline }: { path: string; timeline: number },

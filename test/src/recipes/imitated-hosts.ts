@@ -11,6 +11,7 @@ const IMITATIONS: Readonly<Record<string, string>> = {
   // `rsync -aS FOLDER/ root@10.0.0.N:/var/lib/...`
   rsync: 'n=${3#*@10.0.0.} to=/hosts/${n%%:*}/lib/${3#*:/var/lib/} && mkdir -p "$to" && cp -a "$2." "$to"',
   // k3s, and RKE2 with its code, call etcd's own library with these options and no others (k3s, pkg/etcd/etcd.go, Restore).
+  // The hash check stays on, so k3s rejects a damaged snapshot file.
   k3s: `db=/var/lib/rancher/\${0##*/}/server/db
 for flag; do case $flag in --cluster-reset-restore-path=*) file=\${flag#*=} ;; esac; done
 [ ! -e $db/etcd ] || mv $db/etcd $db/etcd-old

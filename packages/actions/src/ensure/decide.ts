@@ -92,7 +92,7 @@ function decideHealthy(
  * Returns whether the data directory is an outdated copy. A single-member cluster that is behind its own backup has lost writes, for
  * example because an old disk was attached again. There are two exceptions:
  * - A member of a larger cluster catches up from the other members.
- * - A member that was restored on purpose is meant to be behind.
+ * - A member that was restored on purpose is meant to be behind. A cluster ID that this cluster used earlier counts as such a restore.
  */
 function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);

@@ -30,7 +30,8 @@ const SUCCESSOR_MS = 60_000 + ORIGINAL_BOOT_MS;
 
 /**
  * Distinguishes a recovery drill from a real recovery. In a drill, the original etcd is still running, so the original daemon keeps
- * reporting in the repository that its etcd responds.
+ * reporting in the repository that its etcd responds. The check waits for one replacement of that daemon (`SUCCESSOR_MS`), but not for
+ * several in a row. If the original daemon is inactive for longer, `init --overwrite` accepts a restored copy as the real cluster.
  * @throws EtcdOpsError ETCD_WRONG_CLUSTER for a drill, before this host has sent a notification or written anything.
  */
 export async function refuseRehearsal(

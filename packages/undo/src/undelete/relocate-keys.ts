@@ -37,6 +37,7 @@ export interface Relocated {
 /**
  * Implements `undelete --to-prefix`. Renames keys, and leaves their values as they are. Kubernetes objects that are copied in this way can
  * only be inspected, because no API server reads them.
+ * They must stay outside an API server's prefix, because each value still contains the object's original name and namespace.
  * @param from The part of each key that `to` replaces.
  * @throws EtcdOpsError USAGE when a copy would overwrite a selected key or a key of etcd-ops, or would be written under the prefix of an
  * API server.

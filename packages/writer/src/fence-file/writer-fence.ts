@@ -193,7 +193,11 @@ export class WriterFence {
     throw this.#outdatedError;
   }
 
-  /** Returns whether another process still uses this daemon's id. If necessary, it waits to see whether the writer record is renewed. */
+  /**
+   * Returns whether another process still uses this daemon's id. If necessary, it waits to see whether the writer record is renewed.
+   * After a power failure, this wait delays the first delta, but not the capture. Other machines may report `no-daemon` meanwhile. Each
+   * restart begins the wait again, so several restarts in a row can cause `not-stored`.
+   */
   async #isInUse(record: WriterRecord, mayBeClone: boolean): Promise<boolean> {
     const { store, writer, clock, signal, compare, onWaiting } = this.#options;
     const info = await store.stat(this.key);

@@ -6,6 +6,7 @@ import type { Revision } from '../../../formats/rows/revision.ts';
  *
  * - `cluster`: the history that the cluster had at the restored revision. If the backups do not record how much that was, the database
  *   keeps as much recent history as fits into the size of the full snapshot.
+ * - `all`: every revision in the full snapshot that etcd had not compacted, and every revision after the snapshot.
  * - `duration`, `revisions`: this much history, counted back from the restored revision.
  * - `needed`: the history since the revision `from`. This is for a temporary database that is only read. Older history is dropped only if
  *   there are many deltas.
