@@ -75,6 +75,7 @@ function eventLogger(output: PinoLogger, warnings: RepeatedWarnings): Logger {
     (event, fields) => {
       if (!output.isLevelEnabled(level)) return;
       // `admit` returns undefined to suppress a warning, or else the number of repetitions that were suppressed before it.
+      // The field `repeated` tells the reader how many identical warnings were suppressed before this one.
       const repeated =
         level === 'warn' ? warnings.admit(event, { ...output.bindings(), ...fields }, performance.now()) : 0;
       if (repeated === undefined) return;

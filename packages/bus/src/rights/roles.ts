@@ -277,7 +277,8 @@ export const SHOWN_IN_OPS: readonly string[] = TASK_KINDS.filter((kind) => kind 
 /**
  * The subjects of the OPS account that are also visible in the CORE account. These are the results of restores, which the task history in
  * CORE keeps. This lets the scheduler, which has no access to OPS, send notifications of failed restores. Nothing flows back from CORE to
- * OPS this way.
+ * OPS this way. A result, and so its notification, can be lost while the stream of the task history has no leader. The Prometheus alert
+ * `EtcdOpsRestoreFailed` does not depend on that stream.
  */
 export const SHOWN_IN_CORE: readonly string[] = ['etcdops.done.restore.>', 'etcdops.dead.restore.>'];
 

@@ -6,7 +6,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 
 interface Trial {
   cluster: string;
-  /** Whether a small object may be written and removed. */
+  /** Whether a small object may be written and removed. It is false with --plan, which therefore does not test write access. */
   mayWrite: boolean;
   signal: AbortSignal;
 }

@@ -81,7 +81,7 @@ function findStandbyProblems(cluster: string, backups: HealthFacts['backups'], s
   return isDown ? [{ id: 'standby-down', facts: { host: hostname() } }] : [];
 }
 
-/** Returns a problem if the configuration file of this host's daemon has changed since its start. */
+/** Returns a problem if the configuration file of this host's daemon has changed since its start. Only `status` on this host shows it. */
 export async function findEditedFile(stateDir: string, cluster: string): Promise<HealthProblem[]> {
   const { config, hasEnded, isDeadStandby } = readDaemonRecord(stateDir) ?? {};
   if (config === undefined || hasEnded === true || isDeadStandby === true) return [];

@@ -3,7 +3,10 @@
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-/** File system types that are built on other file systems or on a pool of disks. Their device number does not reveal the disks. */
+/**
+ * File system types that are built on other file systems or on a pool of disks. Their device number does not reveal the disks, so on a host
+ * that runs etcd, I/O on them is always throttled.
+ */
 const LAYERED_TYPES = new Set(['overlay', 'fuse.fuse-overlayfs', 'fuseblk', 'ecryptfs', 'zfs', 'btrfs', 'bcachefs']);
 /** The maximum number of symbolic links to follow, which stops a loop of links. */
 const LINKS_MAX = 8;

@@ -19,7 +19,10 @@ import { currentPurpose, type Purpose } from './work-purpose.ts';
  * killed process of another release left behind.
  */
 export const SCRATCH_PREFIX = 'compact-';
-/** The number of bytes to write between two measurements of the free space. Each measurement takes a round trip on a network disk. */
+/**
+ * The number of bytes to write between two measurements of the free space. Each measurement takes a round trip on a network disk. btrfs may
+ * count newly written data as free until the next sync, so a measurement there can show too late that other programs are filling the disk.
+ */
 const CHECK_BYTES = 1024 * 1024;
 
 const guards = new Set<SpaceGuard>();

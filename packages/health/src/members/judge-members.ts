@@ -109,7 +109,10 @@ function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
   return [{ id: 'almost-full', facts: { bytes: databaseBytes(etcd)!, quotaBytes: etcd.quotaBytes! } }];
 }
 
-/** Returns whether the quota is unknown. Before etcd 3.6, it is only in the metrics, which k3s and RKE2 serve only on the local host. */
+/**
+ * Returns whether the quota is unknown. Before etcd 3.6, it is only in the metrics, which k3s and RKE2 serve only on the local host. An
+ * unknown quota does not stop the heartbeat, and the warning about free space then assumes etcd's default quota.
+ */
 export function isQuotaUnknown({ quotaBytes, verdict }: EtcdFacts): boolean {
   return quotaBytes === undefined && verdict?.room !== 'yes';
 }
