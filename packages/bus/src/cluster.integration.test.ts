@@ -45,7 +45,7 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
 
   test('of concurrent creates or updates of a document one succeeds, and the others report a conflict', async (context) => {
     if (version === '2.9') {
-      context.skip('2.9 with replicas accepts all writes that arrive together, as docs/operations/fleet.md says');
+      context.skip('2.9 with replicas accepts all writes that arrive together, as deploy/nats/README.md says');
     }
     await using cluster = await natsClusterOrSkip(context, version);
     await using bus = await connectBus({ url: cluster.urls, name: 'racers', ...PATIENT });
