@@ -107,6 +107,7 @@ function queueConfigs(options: TopologyOptions): Config[] {
       max_age: nanos(90 * DAY_MS),
     },
     {
+      // An entry takes about 500 B, so with 1,000 busy clusters the history covers only 20 minutes.
       ...streamConfig(HISTORY_STREAM, [DONE_SUBJECTS], replicas, 64 * MIB),
       discard: DiscardPolicy.Old,
       max_age: nanos(90 * DAY_MS),

@@ -171,6 +171,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
         return await requestPin(bus, { ...params, ...body }, { signal: closing.signal });
       },
     );
+    // Acknowledging a deletion in the console also uses this route, so the audit log records it as the removal of a pin.
     app.delete(
       '/pins/:pin',
       {

@@ -74,6 +74,7 @@ const HEADER_BYTES_MAX = 512 * 1024;
 /**
  * The time in which a client must send a whole request, so that anonymous clients cannot keep unfinished requests in memory. The largest
  * body, of 4 MiB, arrives in time at 300 kbit/s. The response may take any time (Node's documentation of `server.requestTimeout`).
+ * The headers must arrive within one minute, which is Node's default. A client that misses either limit gets 408 and is disconnected.
  */
 const REQUEST_TIMEOUT_MS = 120_000;
 const TIMEOUT_CHECK_MS = 5_000;

@@ -7,6 +7,9 @@ import { patternOfName } from './ignored-names.ts';
  * leaves only keys and revisions readable, so every claim is returned, except the claims of ephemeral volumes. A claim is taken to be
  * ephemeral if it is named `<pod>-<volume>` and that pod existed when the claim was created. `began` is the revision at which a deletion
  * began.
+ *
+ * An encrypted claim is seen only when it is removed, after its pod has stopped. If `alarmsPerHourMax` has been reached, the accident may
+ * therefore raise no alarm until then.
  */
 export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const endangered: VitalLoss[] = [];
