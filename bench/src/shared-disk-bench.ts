@@ -9,7 +9,8 @@
  * Needs root, FUSE, and free space in TMPDIR of twelve times the size of the database.
  * `--followers` moves the data of the other two members to an idle disk, which frees memory for the etcd of a large test restore.
  *
- * The daemon compresses and encrypts, and uploads to MinIO. The I/O of the etcd that a test restore starts is not throttled.
+ * The daemon compresses and encrypts, and uploads to MinIO. The I/O of the etcd that a test restore starts is not throttled, and neither
+ * are the daemon's reads while it checks the pages of the database.
  */
 import { rm } from 'node:fs/promises';
 import { cpus, loadavg } from 'node:os';
