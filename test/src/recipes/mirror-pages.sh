@@ -45,7 +45,7 @@ show notifications 0 'etcd-ops notify test --notify-url-file hook-url --heartbea
 
 mkdir -p /var/lib/rancher/k3s/server/db/snapshots
 ctl snapshot save "/var/lib/rancher/k3s/server/db/snapshots/etcd-snapshot-s1-$(date +%s)" 2>save.log
-show copies 0 'etcd-ops import --from-files /var/lib/rancher/k3s/server/db/snapshots --cluster-name k3s'
+run 0 'etcd-ops import --from-files /var/lib/rancher/k3s/server/db/snapshots --cluster-name k3s'
 
 ETCDCTL_API=2 etcdctl --endpoints http://10.0.0.3:2379 set /coreos.com/network/config '{"Network":"10.1.0.0/16"}' >v2.log
 cp -a /var/lib/standby /var/tmp/etcd.copy

@@ -13,16 +13,20 @@ fail() {
   exit 1
 }
 
-# show PAGE EXIT_CODE COMMAND: after another exit code, the command is not recorded, and the scenario fails at its end.
+# run EXIT_CODE COMMAND: for a command whose output no page shows. After another exit code, the scenario fails at its end.
+run() {
+  output=$(eval "$2" 2>&1 </dev/null)
+  code=$?
+  [ "$code" = "$1" ] && return
+  echo "${0##*/}: $2 ended with $code instead of $1: $output"
+  trap 'exit 1' EXIT
+  return 1
+}
+
+# show PAGE EXIT_CODE COMMAND: records the command, unless it has another exit code.
 # PAGE is the name of a page in docs/operations, or the path of another page.
 show() {
-  output=$(eval "$3" 2>&1 </dev/null)
-  code=$?
-  [ "$code" = "$2" ] || {
-    echo "${0##*/}: $3 ended with $code instead of $2: $output"
-    trap 'exit 1' EXIT
-    return
-  }
+  run "$2" "$3" || return 0
   printf '%s\0' "$1" "$3" "$output" >&3
 }
 

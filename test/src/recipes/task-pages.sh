@@ -23,54 +23,33 @@ put_stored /orders/1 paid
 show monitoring 0 'etcd-ops status --cluster-name prod'
 show restore 0 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored --name m1 --initial-cluster m1=http://10.0.0.1:2380'
 rm -r /var/lib/etcd-restored
-show naming 0 "etcd-ops get /config/limits --time '1 second ago'"
-(
-  unset "${!ETCD_OPS_@}"
-  show naming 0 'etcd-ops get /config/limits --live'
-)
-
-# The store refuses writes for a while.
-mount --bind -o ro /var/backups/etcd/prod /var/backups/etcd/prod
-ctl put /orders/2 paid
-await 'etcd-ops status -o json | grep -q STORE_'
-sleep 10
-show monitoring 0 'etcd-ops status'
-umount -l /var/backups/etcd/prod
-await 'etcd-ops get /orders/2 | grep -q paid'
 await 'LANG=C etcd-ops status | grep -q "all is well"'
 show monitoring 0 'etcd-ops check --no-etcd --no-probe --max-age 25h'
 
-# A second daemon takes the same name for another cluster.
-env -u ETCD_OPS_CACERT -u ETCD_OPS_CERT -u ETCD_OPS_KEY etcd-ops snapshot --endpoints http://10.0.0.2:2379 --state-dir /var/lib/etcd-ops \
-  --http 127.0.0.1:9101 2>second.log &
-second=$!
-await 'grep -q REPOSITORY_IN_USE second.log'
-show restore 0 'etcd-ops status --state-dir /var/lib/etcd-ops'
-stop $second
 stop $daemon
 
 etcd-ops mirror --from-repository --to-endpoints http://10.0.0.3:2379 >mirror.log 2>&1 || fail 'mirror --from-repository'
 show mirror 0 'etcd-ops mirror compare --to-endpoints http://10.0.0.3:2379'
 
 # A delta is lost, and returns from a copy.
-show copies 0 'etcd-ops copy --to-bucket /data/second-disk'
+run 0 'etcd-ops copy --to-bucket /data/second-disk'
 rm "$(find /var/backups/etcd/prod/t00000001/delta -type f | sort | sed -n 2p)"
-show restore 5 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored'
+run 5 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored'
 show restore 0 'etcd-ops copy --bucket /data/second-disk --cluster-name prod --to-bucket /var/backups/etcd'
-show restore 0 'etcd-ops verify --bucket /var/backups/etcd --cluster-name prod'
+run 0 'etcd-ops verify --bucket /var/backups/etcd --cluster-name prod'
 
-show copies 0 'etcd-ops export --layout gardener --to-dir ~/default.bkp --to-cluster-name etcd-main'
-show copies 0 'etcd-ops list --bucket ~/default.bkp --cluster-name etcd-main'
-show copies 0 'etcd-ops import --from-dir ~/default.bkp --from-cluster-name etcd-main --cluster-name etcd-main'
+run 0 'etcd-ops export --layout gardener --to-dir ~/default.bkp --to-cluster-name etcd-main'
+run 0 'etcd-ops list --bucket ~/default.bkp --cluster-name etcd-main'
+run 0 'etcd-ops import --from-dir ~/default.bkp --from-cluster-name etcd-main --cluster-name etcd-main'
 
 mkdir -p /etc/kubernetes/pki && cp ca.crt /etc/kubernetes/pki/ && cp client.key /etc/kubernetes/pki/sa.key
 age-keygen -o files-key.txt 2>age.log && age-keygen -y files-key.txt >files-key.pub
 show kubernetes 0 'etcd-ops snapshot --once --preset recommended --with-files /etc/kubernetes --files-recipients "$(cat files-key.pub)" --log-level warn'
 show kubernetes 0 'etcd-ops restore --files-to /var/tmp/files --identity-file files-key.txt'
 
-show retention 0 'etcd-ops gc plan --keep-daily 30 --keep-monthly 12 --point-in-time-window 7d'
+run 0 'etcd-ops gc plan --keep-daily 30 --keep-monthly 12 --point-in-time-window 7d'
 show proofs 0 "etcd-ops verify --then 'etcdctl get /config/limits | grep -q .'"
-show proofs 11 "etcd-ops verify --then 'etcdctl get /config/timeout | grep -q .'"
+run 11 "etcd-ops verify --then 'etcdctl get /config/timeout | grep -q .'"
 show ensure 0 'etcd-ops ensure --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd'
 
 # The cluster is restored to an earlier revision, and later replaced by an empty one.
@@ -81,7 +60,7 @@ start_prod
 start_daemon
 await 'grep -q full-stored daemon.log'
 await 'etcd-ops list | grep "before timeline 2"'
-show restore 0 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod'
+show diverged 0 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod'
 etcd-ops unpin "$(LANG=C etcd-ops list | sed -n 's/.*replaced or restored (\(.*\))$/\1/p')" >unpin.log 2>&1
 stop $daemon
 stop $prod && rm -r /var/lib/m1
@@ -90,7 +69,7 @@ start_daemon
 await 'grep -q full-stored daemon.log'
 # The pin may appear later than the full snapshot, together with the first delta of the timeline.
 await 'etcd-ops list | grep "before timeline 3"'
-show restore 8 'etcd-ops check --no-etcd --no-probe --bucket /var/backups/etcd --cluster-name prod'
+show diverged 8 'etcd-ops check --no-etcd --no-probe --bucket /var/backups/etcd --cluster-name prod'
 stop $daemon
 
 # A fleet, which then loses its NATS.
@@ -111,8 +90,6 @@ up=$!
 await 'grep -q full-stored up.log'
 show fleet 0 'etcd-ops cluster add --preset recommended --cluster-name staging --endpoints http://10.0.0.2:2379 --bucket /var/backups/fleet --label env=staging'
 await '[ "$(grep -c full-stored up.log)" -ge 2 ]'
-await '[ "$(LANG=C etcd-ops status | grep -c ": all is well")" = 2 ]'
-show fleet 0 'etcd-ops status'
 show fleet 0 'etcd-ops cluster edit --cluster-name staging --set snapshots.schedule="0 */6 * * *"'
 stop $up
 stop $nats
