@@ -18,6 +18,7 @@ interface Inspected {
 /**
  * Ends the deletion alarms from before a failover when their keys exist again. The command that restored the keys may have been unable to
  * record that, for example because it wrote through an API server, or had read-only access to the store.
+ * The check runs when the repository is inspected, so the notification that such an alarm has ended can arrive a minute later.
  */
 export class InheritedAlarms {
   /** For each alarm's pin, a key that was missing at the last check. The backups are searched again only when that key exists. */
