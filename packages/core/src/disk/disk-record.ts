@@ -27,6 +27,7 @@ export interface DiskRecord {
   encryptionConfig?: string | undefined;
 }
 
+/** Returns the file in which `init` records etcd's directories. The daemon needs it, because its systemd sandbox hides etcd's process. */
 export function diskRecordPath(configPath: string): string {
   const { dir, name } = parse(configPath);
   return join(dir, `${name}.disks.json`);

@@ -96,6 +96,7 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
     // Ignore a namespace key that an interrupted run of this same command has written. That happens if the user is copying all keys of an
     // API server.
     if (!isStoredNamespace(value) || valuesToWrite.get(name)?.equals(value) === true) continue;
+    // A copy among the API server's objects is refused, because the copied object would still contain its original name.
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
       message: {

@@ -3,6 +3,7 @@
  * many old revisions a late timestamp. The backups do not record pauses, and a merged delta keeps only the epoch of its first part.
  *
  * A burst of writes after a quiet period looks like a catch-up. A single write in a pause looks like a write in a quiet cluster.
+ * A requested time at which the daemon was already catching up may not be recognised as part of a pause either.
  * On a busy cluster, the revisions that are reported as a catch-up may include some that were written after it.
  *
  * A time in a pause selects the state from before the pause, because that state cannot contain an accident from the pause.

@@ -11,7 +11,7 @@ import { STANDBY_ID_PREFIX, writerKey } from './writer-record.ts';
 /**
  * Records that a daemon is fenced, because another daemon has backed up a diverged history to this repository. The fenced daemon treats the
  * other daemon as active, even after the other daemon's lease has expired. The record is kept in the store, because the services of a fleet
- * share no disk.
+ * share no disk. A fleet that loses its NATS data gets a new writer id, and is not fenced until it has compared the histories again.
  */
 const fenceSchema = lazily(() =>
   z.object({

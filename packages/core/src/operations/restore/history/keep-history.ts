@@ -25,7 +25,10 @@ export const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 export interface Quota {
   /** The backend quota, or undefined if it is switched off. */
   quotaBytes: number | undefined;
-  /** Whether the caller gave the quota, the backups recorded it, or etcd's default is assumed. */
+  /**
+   * Whether the caller gave the quota, the backups recorded it, or etcd's default is assumed. Snapshot files, and backups made by other
+   * tools or by etcd-ops 0.1 and 0.2, do not record the quota.
+   */
   quotaSource: 'given' | 'recorded' | 'default';
 }
 
