@@ -209,6 +209,7 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
   if (lease.state === 'released') {
     // This host cannot be the successor if its daemon has exited.
     const successors = lease.successors.filter((host) => local !== 'exited' || host !== hostname());
+    // Without a successor, nothing will resume the backups, so a stopped daemon is critical at once.
     if (successors.length > 0 || local === 'standby' || local === 'changing') {
       return [{ id: 'daemon-changing', ...since, facts: { releasedBy: lease.host } }];
     }

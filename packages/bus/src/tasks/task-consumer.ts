@@ -72,7 +72,7 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
  * Purges the task queue because it has unreadable tasks, or reports those tasks if this service's NATS role may not purge. The queue holds
  * the tasks of all services. A service that runs as a separate process may not purge it, because that service could not queue the other
  * services' tasks again. Even without a purge, a recreated consumer delivers all readable tasks. Only the subjects of the unreadable tasks
- * stay blocked.
+ * stay blocked. Restore tasks have their own queue in the account OPS, which the user `operator-ops` can purge.
  */
 async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions): Promise<void> {
   try {
