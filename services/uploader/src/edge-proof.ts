@@ -65,7 +65,7 @@ export async function proveEdgeOfFull(
       logger.error('edge-failed', { ...facts, problem, difference: record.difference });
     } else if (record.isUnreadable === true) {
       // An uploader may deliberately have no private key, so this is not a failure. The encrypted deltas are checked by test restores
-      // instead.
+      // instead. The skipped check appears only in `list -o json`.
       logger.debug('edge-encrypted', facts);
     } else if (verdict === 'open') {
       logger.warn('edge-broken-off', { ...facts, problem });

@@ -24,7 +24,7 @@ const cachedKeys = new Map<string, Promise<KeyText>>();
 
 /**
  * Runs the program of `--identity-command` without a shell, and returns the private keys that it prints. A successful result is cached.
- * After a failure, the next call runs the program again.
+ * After a failure, the next call runs the program again. The program is configured only locally, never through NATS or the store.
  * @throws EtcdOpsError IDENTITY_COMMAND_FAILED if it fails or hangs; CONFIG_INVALID if it cannot be started, or prints no private key.
  */
 export async function identitiesOfCommand(

@@ -102,7 +102,8 @@ function decideObjects(
 
 /**
  * Returns the small deltas that can be deleted because they were merged into a larger delta. The merged delta must be older than the grace
- * period, must not be dated in the future, and must not have failed a verification.
+ * period, must not be dated in the future, and must not have failed a verification. The wait keeps the small deltas
+ * available in case the merged delta is damaged.
  */
 function supersededKeys(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
   const unusable = unusableObjects(inventory);

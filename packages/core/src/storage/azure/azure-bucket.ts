@@ -307,6 +307,7 @@ function blobOf(container: ContainerClient, key: string, { versionId }: VersionC
   return versionId === undefined || versionId === NO_VERSION ? blob : blob.withVersion(versionId);
 }
 
+/** Returns a blob's lock, if any. A locked immutability policy is reported as `compliance` mode, and an unlocked one as `governance`. */
 function lockOf({ headers }: HttpAnswer): ObjectLock | undefined {
   const legalHold = headers['x-ms-legal-hold'] === 'true';
   const retainUntilMs = Date.parse(String(headers['x-ms-immutability-policy-until-date']));

@@ -91,6 +91,7 @@ function stsUrl(env: Environment): string {
   return `https://sts${usesVpc ? '-vpc' : ''}.${region}.aliyuncs.com`;
 }
 
+/** Returns the machine's RAM role as a source. `ALIBABA_CLOUD_ECS_METADATA` names the role, and `..._DISABLED=true` skips this source. */
 function ecsSources(env: Environment): OssCredentialSource[] {
   if (readVariable(env, 'ALIBABA_CLOUD_ECS_METADATA_DISABLED')?.toLowerCase() === 'true') return [];
   // The hardened mode of the metadata service requires a session token.
