@@ -11,6 +11,9 @@
 #   docker compose --profile console up --wait           # adds the web console on :8080; the next command creates its user
 #   docker compose run --rm cli ui-user add ada --role admin --nats nats://nats:4222
 #     With ETCD_OPS_CONSOLE_WRITES=yes in the environment, the console can also modify the running clusters.
+#
+# To move this fleet to a release's Compose archive and keep its volumes, extract the archive, and copy deploy/fleet to `fleet` there
+# before you run `setup`. Then add COMPOSE_PROJECT_NAME=etcd-ops to .env, and run `docker compose up --wait --remove-orphans`.
 name: etcd-ops
 
 include:

@@ -18,6 +18,8 @@ import { availableMs, type IntakeOptions } from './task-intake.ts';
 // - Bulk tasks start a few at a time, in the order of their age. Smaller tasks pass them, and never take their turn.
 // - A blocked task, such as one whose store is unreachable, gets no slot. If it is already running, it loses its slot as soon as another
 //   task needs the slot.
+//
+// An instance that is short of CPU takes tasks from the queue more slowly, so a small full snapshot may still wait behind larger ones.
 
 export interface SlotLimit {
   concurrencyMax: number;
