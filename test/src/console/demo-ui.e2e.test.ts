@@ -32,7 +32,8 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await page.mouse.move(0, 0);
     await checkPage(page, 'demo-timeline');
     // The problem stands above the timeline.
-    await page.setViewportSize({ ...SCREEN.viewport, height: 960 });
+    await page.setViewportSize({ ...SCREEN.viewport, height: 1000 });
+    await page.evaluate('scrollTo(0, 0)');
     await imageForManual(page, 'timeline');
     await page.setViewportSize(SCREEN.viewport);
 
