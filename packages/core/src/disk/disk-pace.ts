@@ -126,7 +126,10 @@ export class DiskPace {
 
 const paces = new AsyncLocalStorage<DiskPace>();
 
-/** Runs a job with throttled disk I/O, so that the disk is free for etcd most of the time. A recovery is not throttled. */
+/**
+ * Runs a job with throttled disk I/O, so that the disk is free for etcd most of the time. A recovery is not throttled. Besides scheduled
+ * tasks, the commands `backup`, `verify`, `merge`, `compact` and `copy` are throttled.
+ */
 export function paced<Result>(job: () => Result, pace = new DiskPace()): Result {
   return isHostWithoutEtcd() ? job() : paces.run(pace, job);
 }

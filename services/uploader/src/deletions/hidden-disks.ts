@@ -9,7 +9,7 @@ import { patternOfName } from './ignored-names.ts';
  * began.
  *
  * An encrypted claim is seen only when it is removed, after its pod has stopped. If `alarmsPerHourMax` has been reached, the accident may
- * therefore raise no alarm until then.
+ * therefore raise no alarm until then. If the accident has already raised an alarm, the late removal can raise a second one.
  */
 export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const endangered: VitalLoss[] = [];
