@@ -75,6 +75,16 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'NATS delivers a task that went to a hanging node again only after the 30 seconds of its acknowledgement ' +
       'timeout. A shorter timeout would take tasks away from workers that are only busy.',
   },
+  'clone-outwaits-original': {
+    drill: 'admin',
+    round: /clone-first,reboot-slowly/,
+    finding:
+      /^a clone has displaced production$|^the heartbeat .* was false: (?:etcd never had .* \/clone-|the restore fails: [^]*\(LOSS_OPEN)/,
+    reason:
+      'A clone waits two minutes for the original host. If that host loses power before its daemon has written, and ' +
+      'stays down for longer, the clone cannot be told from a renamed host. The original raises the alarm when it is ' +
+      'back, but the clone sends heartbeats until its next listing shows the conflict.',
+  },
   'page-during-repeated-waits': {
     drill: 'admin',
     round: /recreate-[a-z-]+,(?:.+,)?(?:recreate-[a-z-]+|reboot|kill-daemon|upgrade|fail-over)/,
