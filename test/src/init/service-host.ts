@@ -8,9 +8,10 @@ import { UserShell, type CliOptions } from '../fixture/index.ts';
 const NAMESPACES = ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const TEMPLATE = join(import.meta.dirname, '..', '..', '..', 'deploy', 'systemd', 'snapshot.env');
 /** The loop keeps the first process of the namespace a shell, which reaps the daemons that have ended. */
-const BOOT = `mount -t tmpfs none /run && mkdir -p /run/systemd/system /run/upper /run/work &&
+const BOOT = `mount -t tmpfs none /run && mkdir -p /run/systemd/system /run/upper /run/work /run/opt-upper /run/opt-work &&
 mount -t overlay -o lowerdir=/etc,upperdir=/run/upper,workdir=/run/work none /etc && mkdir -p /etc/etcd-ops &&
-mount --bind "$0/etc" /etc/etcd-ops && mount --bind "$0/lib" /var/lib && mount --bind "$0/opt" /opt &&
+mount -t overlay -o lowerdir=/opt,upperdir=/run/opt-upper,workdir=/run/opt-work none /opt && mkdir -p /opt/site &&
+mount --bind "$0/etc" /etc/etcd-ops && mount --bind "$0/lib" /var/lib && mount --bind "$0/opt" /opt/site &&
 echo booted && while sleep 1; do :; done`;
 
 export function missingServiceHost(): string | undefined {
@@ -19,8 +20,9 @@ export function missingServiceHost(): string | undefined {
 }
 
 /**
- * Starts a host with its own /etc, /opt and /var/lib, on which a fake `systemctl` runs the service. As under systemd, the service gets only
- * the environment variables of the service manager and of snapshot.env. The shell commands in the file `sandbox` run before the service.
+ * Starts a host with its own /etc, /opt/site and /var/lib, on which a fake `systemctl` runs the service. As under systemd, the service gets
+ * only the environment variables of the service manager and of snapshot.env. The shell commands in the file `sandbox` run before the
+ * service. The rest of /opt stays visible, because the checkout may be there.
  */
 export async function startServiceHost(root: string) {
   for (const folder of ['etc', 'lib/etcd-ops', 'opt']) mkdirSync(join(root, folder), { recursive: true });
@@ -64,7 +66,7 @@ esac`,
   });
   return {
     home: shell.home,
-    /** Returns the path of a file in `etc` (/etc/etcd-ops), `opt` or `lib`, as it is seen from outside. */
+    /** Returns the path of a file in `etc` (/etc/etcd-ops), `opt` (/opt/site) or `lib`, as it is seen from outside. */
     file: (...names: string[]) => join(root, ...names),
     run: (words: readonly string[], env?: CliOptions['env']) => shell.run(words, options(env)),
     start: (words: readonly string[]) => shell.start(words, options()),

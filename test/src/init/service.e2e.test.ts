@@ -198,10 +198,10 @@ test('init gives the service a path for --identity-command, and refuses hidden o
   });
 
   const flags = ['--identity-command', 'print-key', '--encryption-recipients', AGE_KEY.recipient, '--no-start-service'];
-  const PATH = `${host.home}/bin:/opt:${process.env['PATH']}`;
+  const PATH = `${host.home}/bin:/opt/site:${process.env['PATH']}`;
   const { exitCode, stderr } = await host.run([...init, ...flags], { ...shell, PATH });
   expect(exitCode, stderr).toBe(0);
-  expect(readFileSync(host.file('etc', 'config.yaml'), 'utf8')).toContain('identity-command: /opt/print-key');
+  expect(readFileSync(host.file('etc', 'config.yaml'), 'utf8')).toContain('identity-command: /opt/site/print-key');
 });
 
 test('init names an unrelated etcd whose TLS files it cannot read', skipFor(missing), async () => {
@@ -213,7 +213,7 @@ test('init names an unrelated etcd whose TLS files it cannot read', skipFor(miss
   const [port] = await freePorts(1);
   const flags = [`--listen-client-urls=https://127.0.0.1:${port}`, `--advertise-client-urls=https://127.0.0.1:${port}`];
   const files = ['trusted-ca', 'cert', 'key'].map((kind) => `--${kind}-file=/opt/missing/${kind}.pem`);
-  await using etcd = host.startProgram(`exec /opt/etcd idle.sh ${[...flags, ...files].join(' ')}`);
+  await using etcd = host.startProgram(`exec /opt/site/etcd idle.sh ${[...flags, ...files].join(' ')}`);
   await etcd.printed('runs');
   const { stderr } = await host.run(['init', '--yes', '--bucket', '/var/lib/backups']);
   expect(stderr).toMatch(/\/opt\/missing[^]*runs on this machine \(process \d+\).*--role workstation/);
