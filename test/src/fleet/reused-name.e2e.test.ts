@@ -53,6 +53,8 @@ describe('a new cluster with the name of a removed one', skipFor(missingServers(
 
     await apply(rebuilt);
     await eventually(isRestorable(1));
+    // The result of the task is published only after its snapshot is in the store.
+    await eventually(async () => (await report()).last['full'] !== undefined);
     const { last, repository, failures } = await report();
     expect(last['full']).not.toHaveProperty('lostKeys');
     expect([...repository!.problems, ...failures]).toEqual([]);
