@@ -7,7 +7,8 @@ import { Daemon } from './daemon.ts';
 import { Site, type Point } from './site.ts';
 import { CLUSTER, Writer } from './writer.ts';
 
-const START = '2027-01-01T00:00:00.000Z';
+/** The simulated years lie in the past. With a clock ahead of the file system's, a new temporary directory looks abandoned. */
+const START = '2021-01-01T00:00:00.000Z';
 
 /** A cluster with its backups and an off-site copy, on a simulated clock. */
 export class World implements Disposable {
