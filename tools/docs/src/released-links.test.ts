@@ -20,7 +20,9 @@ function leadsToSection(link: string): boolean {
     return true;
   }
   const target = /^\[[^\]]+\]\(([^)]+)\)/.exec(text.split(tag)[1] ?? '')?.[1];
-  return target !== undefined && leadsToSection(join(dirname(page), target));
+  // A moved section keeps its anchor. Only the sections of 0.1, which OPERATIONS.md lists, were renamed.
+  const isSameSection = page === 'docs/OPERATIONS.md' ? target?.includes('#') : target?.endsWith(`#${anchor}`);
+  return isSameSection === true && leadsToSection(join(dirname(page), target!));
 }
 
 test('every link that a release prints leads to its section', () => {
