@@ -50,7 +50,7 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
   const [findings, duties, ofFault]: [string[], Duty[], Truth[]] = [[], [], []];
   const survey = owned.use(new Survey(stage.observers, () => [...stage.truths(), ...ofFault], note));
   try {
-    await eventually(() => survey.hasHeardAll, WAIT);
+    await eventually(() => survey.isReady, WAIT);
     for (const name of names) {
       const fault = layout.faults[name];
       if (fault === undefined) await delay(Math.max(0, stage.actsFromMs - Date.now()));

@@ -39,8 +39,11 @@ export class Survey implements AsyncDisposable {
     }
   }
 
-  get hasHeardAll(): boolean {
-    return this.#observers.every(({ name }) => this.#answers.some(({ observer }) => observer === name));
+  /** Whether every observer has known the state once. Prometheus knows nothing before its first scrape, and a fault may prevent that. */
+  get isReady(): boolean {
+    return this.#observers.every(({ name }) =>
+      this.#answers.some(({ observer, kind }) => observer === name && kind === 'known'),
+    );
   }
 
   /** Returns whether each observer has answered a question about the duty's cluster that was asked after the limit. */
