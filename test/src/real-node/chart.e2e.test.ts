@@ -111,7 +111,10 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
     skipFor(EARLIER ? undefined : 'no ETCD_OPS_TEST_EARLIER'),
     async () => {
       await platform.apply('shop', task('planned-earlier', { restore: { statefulSetName: 'locks' } }));
-      await platform.untilPhase('shop/etcdtasks/planned-earlier', 'AwaitingApproval');
+      const planned = await platform.until(
+        'shop/etcdtasks/planned-earlier',
+        ({ phase, message = '' }) => phase === 'AwaitingApproval' || message.includes('allowOtherCluster'),
+      );
       const before = await platform.put('shop', '/orders/1000', 'before');
       await platform.upgrade();
 
@@ -120,7 +123,13 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
       expect(restorable!.fromRevision).toBeLessThan(before);
       await store('billing', '/rates/eur', '1.07');
 
-      // That plan has not asked whose StatefulSet it is. Its Job can have neither other limits nor a label.
+      // A recent release refuses that task at once, and the upgrade must not revive it.
+      if (planned.phase === 'Failed') {
+        const { phase, message } = planned;
+        expect(await platform.statusOf('shop/etcdtasks/planned-earlier')).toMatchObject({ phase, message });
+        return;
+      }
+      // A plan of 0.3 has not asked whose StatefulSet it is. Its Job can have neither other limits nor a label.
       await node.shell(`kubectl -n shop delete limitrange/tenant resourcequota/tenant networkpolicy/closed`);
       await platform.approve('shop/etcdtasks/planned-earlier');
       expect((await platform.untilPhase('shop/etcdtasks/planned-earlier', 'Failed')).message).toMatch(
