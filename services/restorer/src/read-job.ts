@@ -11,6 +11,7 @@ import {
   lastDone,
   lastDoneKey,
   queuedTask,
+  readFailure,
   TASK_KINDS,
   WAIT_RECORD_MS,
   type Attempt,
@@ -19,6 +20,7 @@ import {
   type JobAnswer,
   type LastDone,
   type TaskKind,
+  type TaskResult,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
@@ -151,22 +153,27 @@ async function readFinalState(bus: Bus, job: Job, kind: TaskKind, signal?: Abort
   const { id, cluster, acceptedAt } = job;
   const wanted = { kind, cluster, id, since: acceptedAt, ...(signal === undefined ? {} : { signal }) };
   const entry = await findResult(bus, wanted);
-  if (entry !== undefined) {
-    const { ok, attempt, finishedAt, summary, failure, worker } = entry;
-    // Extract the host from the worker's name, which has the form `host/pid`.
-    const host = worker.replace(/\/\d+$/, '');
-    // `attempts` counts only failed attempts, so an attempt that succeeded or was cancelled is left out.
-    const base = { host, attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
-    return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
-  }
-  // Fall back to the record of the cluster's last finished task of this kind. A task that changed nothing leaves no entry in the task
-  // history.
+  if (entry !== undefined) return endOfResult(entry);
   const last = (await lastDone(bus).get(lastDoneKey(kind, cluster)))?.value;
-  return last?.taskId === id ? endOfLast(last) : undefined;
+  if (last?.taskId !== id) return undefined;
+  // The task may have ended since the search. Its history entry is then already written, and has more details. A task that changed nothing
+  // has no such entry.
+  const lateEntry = await findResult(bus, wanted);
+  return lateEntry === undefined ? endOfLast(last) : endOfResult(lateEntry);
+}
+
+function endOfResult(entry: TaskResult): Ended {
+  const { ok, attempt, finishedAt, summary, failure, worker } = entry;
+  // Extract the host from the worker's name, which has the form `host/pid`.
+  const host = worker.replace(/\/\d+$/, '');
+  // `attempts` counts only failed attempts, so an attempt that succeeded or was cancelled is left out.
+  const base = { host, attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
+  return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
 }
 
 function endOfLast({ ok, finishedAt, summary }: LastDone): Ended {
-  return { state: ok ? 'done' : 'failed', attempts: 0, finishedAt, summary };
+  const failure = ok ? undefined : readFailure(summary);
+  return { state: ok ? 'done' : 'failed', attempts: 0, finishedAt, summary, ...(failure && { failure }) };
 }
 
 function unknownIdError(id: string): EtcdOpsError {

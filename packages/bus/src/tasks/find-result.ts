@@ -1,6 +1,6 @@
 import { tryParseJson } from '@etcd-ops/core';
 import { DeliverPolicy } from 'nats';
-import { toBusError } from '../bus-error.ts';
+import { cancelled, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
 import { doneSubject, HISTORY_STREAM, type TaskKind } from '../names.ts';
@@ -14,13 +14,36 @@ const BATCH = 100;
  */
 const ENTRIES_MAX = 10_000;
 const CONSUMER_IDLE_MS = 10_000;
+const SEARCHES_MAX = 3;
 
-/** Finds the result of a task in the task history. Returns undefined if there is none. */
-export async function findResult(
-  bus: Bus,
-  task: { kind: TaskKind; cluster: string; id: string; since: string; signal?: AbortSignal },
-): Promise<TaskResult | undefined> {
+interface WantedTask {
+  kind: TaskKind;
+  cluster: string;
+  id: string;
+  since: string;
+  signal?: AbortSignal;
+}
+
+/**
+ * Finds the result of a task in the task history. Returns undefined if there is none.
+ * @throws EtcdOpsError BUS_* if the history could not be read to its end; CANCELLED
+ */
+export async function findResult(bus: Bus, task: WantedTask): Promise<TaskResult | undefined> {
   const what = `Looking for the result of ${task.id}`;
+  // An interrupted search may have lost messages, so the next one starts again with a new consumer.
+  for (let searches = 0; searches < SEARCHES_MAX; searches++) {
+    const found = await searchHistory(bus, task, what);
+    if (found !== 'interrupted') return found;
+    if (task.signal?.aborted === true) throw cancelled(what, task.signal);
+  }
+  throw toBusError(new Error('NATS stopped sending the task history'), what);
+}
+
+async function searchHistory(
+  bus: Bus,
+  task: WantedTask,
+  what: string,
+): Promise<TaskResult | 'interrupted' | undefined> {
   const signal = task.signal === undefined ? {} : { signal: task.signal };
   const name = await createReadingConsumer(bus, {
     stream: HISTORY_STREAM,
@@ -39,7 +62,7 @@ export async function findResult(
         if (result?.taskId === task.id) return result;
       }
       searched += messages.length;
-      if (end !== 'full') return undefined;
+      if (end !== 'full') return end === 'empty' ? undefined : 'interrupted';
     }
     return undefined;
   } catch (error) {
