@@ -109,7 +109,9 @@ async function repair(cluster: BackedUpEtcd, how: Repair): Promise<void> {
   await keys.put(`/svc/after-${fulls}`, 'v');
   await eventually(async () => (await repository.fulls()).length > fulls);
   await daemon.tasks.done('full');
-  await keys.put('/svc/config', String(fulls));
+  // The raft log of a restored cluster begins with a varying number of entries. The next restore is told from an old disk only if the
+  // revision has advanced by more than that.
+  for (let write = 0; write < 20; write++) await keys.put('/svc/config', `${fulls}.${write}`);
   await cluster.store();
 }
 

@@ -20,6 +20,7 @@ test.for<[string, SampleFull[], boolean]>([
   ['an empty etcd after a restore', [...ORIGINAL, full(2, 400, 5), full(3, 1, 4)], false],
   ['an old disk', [...ORIGINAL, full(2, 400, 490)], false],
   ['an old disk of a cluster that was once restored', [...BUMPED, full(2, 6_001_090, 110)], false],
+  ['a second restore that looks like the old disk of the first', [...BUMPED, full(2, 6_001_002, 7)], false],
   ['a disk that is older than all backups', [full(1, 6_001_500, 600), full(2, 6_001_090, 110)], false],
   ['backups without a raft index', [full(1, 1), full(2, 400, 5)], false],
 ])('%s', ([, fulls, isRestored]) => {
