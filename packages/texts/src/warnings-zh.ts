@@ -151,6 +151,10 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     const ofTimeline = timeline === undefined ? '' : ` --timeline ${timeline}`;
     return `【该状态可能早于所请求的时间】revision ${first} 至 ${last} 的确切时间未知，只知道在 ${from} 与 ${to} 之间。${cause}所选的是它们全部写入之前的状态。若要选择其中之一，请用 ${history} 查找，再用该 revision 代替时间。--revision ${last}${ofTimeline} 包含全部这些变更。`;
   },
+  timeInPause: ({ time, from, to, timeline, before, after }, say) => {
+    const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
+    return `${time} 时的状态未知：捕获在 ${from} 至 ${to} 之间中断，其间 etcd 从 revision ${before} 变为 ${after}。所选的是中断之前的状态，即 revision ${before}。要列出中断期间的变更，请执行 ${history}。`;
+  },
   timeAfterLastCapture: ({ time, last }) =>
     `${time} 晚于最后一次备份（${last}）：这是该次备份时的状态；之后的更改不在备份中。`,
   namespacesTerminating: ({ names }) =>

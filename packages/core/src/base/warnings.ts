@@ -51,6 +51,12 @@ type LastReport = { host: string; at: string };
 /** Revisions that were written at unknown times within a period. Versions up to 0.10 send neither `timeline` nor `isCatchUp`. */
 type UntimedFacts = { first: number; last: number; from: string; to: string; timeline?: number; isCatchUp?: true };
 
+/**
+ * A requested `time` within a recorded pause of the capture, which lasted `from` one time `to` another. `before` is the last revision
+ * before the pause, and `after` is the last revision of its catch-up.
+ */
+type PauseFacts = { time: string; from: string; to: string; timeline: number; before: number; after: number };
+
 /** Describes the old rows that a restore omitted, which are those from before `revision`. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
 
@@ -225,6 +231,10 @@ const TEXTS = {
     );
     const ofTimeline = timeline === undefined ? '' : ` with ${say.option('timeline', timeline)}`;
     return `THE STATE MAY BE OLDER THAN REQUESTED: the exact times of revisions ${first} to ${last} are unknown, but lie between ${from} and ${to}.${cause} The state before all of those revisions was selected. To choose one of them, find it with ${history}, and give that revision instead of the time. ${say.option('revision', last)}${ofTimeline} includes them all.`;
+  },
+  timeInPause: ({ time, from, to, timeline, before, after }: PauseFacts, say: Surface) => {
+    const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
+    return `The state at ${time} is unknown, because the capture was paused from ${from} to ${to} while etcd went from revision ${before} to ${after}. Revision ${before}, the state before the pause, was selected. To list the changes of the pause, run ${history}.`;
   },
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
     `${time} is later than the last capture, at ${last}. The state at that capture was selected; later changes are not in the backups.`,
