@@ -79,7 +79,7 @@ export {
 export { digestFits, plainDigest, SEALED_DIGEST, sealDigest } from './formats/encryption/sealed-digest.ts';
 export { checkMemberSpecs, parseInitialCluster, type MemberSpec } from './formats/datadir/initial-cluster.ts';
 export { computeMembership, type Membership } from './formats/datadir/membership.ts';
-export { readReceiptIn, RECEIPT_NAME } from './formats/datadir/receipt.ts';
+export { readProvenance, readReceiptIn, RECEIPT_NAME, type Provenance } from './formats/datadir/receipt.ts';
 export { readRaftSnapshot } from './formats/datadir/raft-snapshot-reader.ts';
 export { ETCD_TARGETS, targetOfVersion, type EtcdTarget } from './formats/datadir/store-buckets.ts';
 export { occupies } from './formats/datadir/broken-name.ts';

@@ -197,8 +197,6 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   staleWatches: ({ flags }) =>
     `revision 会回退，仍在 watch 旧 etcd 的客户端将保留原有状态并漏掉新的写入。请重启所有客户端，或在恢复时加上 ${flags}。`,
   nothingReplaced: ({ path }) => `${path} 中原本没有数据。请确认它就是 etcd 的数据目录。`,
-  replacesOtherCluster: ({ own, backedUp }) =>
-    `旧数据属于集群 ${own}，而备份属于集群 ${backedUp}。启动 etcd 之前请检查 --cluster-name。`,
   replacesNewerData: ({ revision }) =>
     `旧数据已到 revision ${revision}，而备份中还没有它。若所需的写入尚待运行中的守护进程上传，请在下一次增量备份后重新恢复。`,
   sameFileForOthers: ({ hasLog, ask }) =>

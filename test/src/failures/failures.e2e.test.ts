@@ -431,7 +431,7 @@ describe('restore', skipFor(reason), () => {
     clearInterval(watching);
     // The signal may arrive when only the end of the process is left. Without a terminal, SIGHUP is ignored.
     const made = left().map((name) => readdirSync(scratch.file('work', name, 'member')).toSorted());
-    expect([[], [['snap', 'wal']]]).toContainEqual(made);
+    expect([[], [['etcd-ops-restored.json', 'snap', 'wal']]]).toContainEqual(made);
     if (exitCode === 0) expect(left()).toEqual(['etcd']);
     else if (exitCode !== null) expect({ exitCode, left: left() }).toEqual({ exitCode: 130, left: [] });
   });

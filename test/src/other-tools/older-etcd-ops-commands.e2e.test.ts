@@ -56,7 +56,7 @@ describe('typed as in the README and the runbooks of the Go etcd-ops', skipFor(r
     const ended = await daemon.stop();
     expect(ended.exitCode, ended.stderr).toBe(0);
     await works('etcd-ops restore');
-    expect(entriesOf('default.etcd')).toEqual(['snap', 'wal']);
+    expect(entriesOf('default.etcd')).toEqual(['etcd-ops-restored.json', 'snap', 'wal']);
     expect(readdirSync(scratch.file('default.etcd', 'member', 'snap')).toSorted()).toEqual([
       '0000000000000001-0000000000000001.snap',
       'db',
@@ -79,7 +79,7 @@ describe('typed as in the README and the runbooks of the Go etcd-ops', skipFor(r
     const into = 'etcd-ops snapshot --once --bucket data-bak --prefix prod-etcd --enable-compression true';
     await works(into);
     await works('etcd-ops restore --bucket data-bak --prefix prod-etcd --data-dir restore-data');
-    expect(entriesOf('restore-data')).toEqual(['snap', 'wal']);
+    expect(entriesOf('restore-data')).toEqual(['etcd-ops-restored.json', 'snap', 'wal']);
   });
 
   test.each([
@@ -92,7 +92,7 @@ describe('typed as in the README and the runbooks of the Go etcd-ops', skipFor(r
   ])('%s', async (line) => {
     await works(line);
     const dataDir = /--data-dir=(\S+)/.exec(line)?.[1] ?? `${/--name[ =](\S+)/.exec(line)![1]}.etcd`;
-    expect(entriesOf(dataDir)).toEqual(['snap', 'wal']);
+    expect(entriesOf(dataDir)).toEqual(['etcd-ops-restored.json', 'snap', 'wal']);
   });
 
   test('a copied db needs --skip-hash-check, as stated in the runbooks', async () => {
@@ -102,7 +102,7 @@ describe('typed as in the README and the runbooks of the Go etcd-ops', skipFor(r
     expect(refused.exitCode).toBe(4);
     expect(refused.stderr).toContain('--skip-hash-check');
     await works('etcd-ops snapshot restore copied/db --data-dir from-copy --skip-hash-check');
-    expect(entriesOf('from-copy')).toEqual(['snap', 'wal']);
+    expect(entriesOf('from-copy')).toEqual(['etcd-ops-restored.json', 'snap', 'wal']);
   });
 
   test.each([

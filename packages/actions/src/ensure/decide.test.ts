@@ -1,11 +1,10 @@
 import { sealDigest, type DataDirFacts, type DataDirState, type RestorePlan } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
-import { decide, type NewestBackup } from './decide.ts';
-import type { KnownClusters } from './known-cluster.ts';
+import { decide, type NewestBackup, type Ownership } from './decide.ts';
 
 const OURS = 0xabn;
-const known: KnownClusters = { recorded: new Set([OURS]), configured: 0xcdn, newest: OURS };
-const nothingKnown: KnownClusters = { recorded: new Set(), configured: 0xcdn, newest: undefined };
+const known: Ownership = { memberIds: new Set(), recorded: new Set([OURS]), configured: 0xcdn, newest: OURS };
+const nothingKnown: Ownership = { memberIds: new Set(), recorded: new Set(), configured: 0xcdn, newest: undefined };
 
 function backup(revision: number, digest: string | null = 'aa'): NewestBackup {
   return { plan: { revision } as RestorePlan, digest };
@@ -100,6 +99,18 @@ test('data of another cluster is refused, intact or broken, unless no id is reco
   expect(decide({ kind: 'broken', reason: 'x', clusterId: 9n }, backup(1), known)).toMatchObject(refused);
   expect(decide(healthy({ clusterId: 9n }), undefined, nothingKnown)).toMatchObject({ action: 'leave' });
   expect(decide(healthy({ clusterId: known.configured }), backup(1), known)).toMatchObject({ action: 'leave' });
+});
+
+test('a restored directory is accepted before its first backup, unless it is known to come from other backups', () => {
+  const restored = healthy({ clusterId: 9n, members: 3, revision: 1e10, startRevision: 1e10, digest: null });
+  const from = (sourceClusterId: string, allowOtherCluster = false) => {
+    const provenance = { clusterId: '9', sourceClusterId, sourceMemberIds: [] };
+    return decide(restored, backup(100), { ...known, provenance, allowOtherCluster });
+  };
+  for (const decision of [from('ab'), from('0'), from('ef', true)]) {
+    expect(decision).toEqual({ action: 'leave', warnings: [] });
+  }
+  expect(from('ef')).toMatchObject({ action: 'refuse', code: 'DATA_DIR_FOREIGN' });
 });
 
 test.each<[string, DataDirState, NewestBackup | undefined, object]>([

@@ -1,6 +1,21 @@
-import { type DataDirFacts, type DataDirState, digestFits, type RestorePlan, type Warning } from '@etcd-ops/core';
+import {
+  type DataDirFacts,
+  type DataDirState,
+  digestFits,
+  type Provenance,
+  type RestorePlan,
+  type Warning,
+} from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { isForeign, type KnownClusters } from './known-cluster.ts';
+import { describeOtherCluster, whoseData, type KnownClusters } from './known-cluster.ts';
+
+/** The facts by which `ensure` tells this cluster's data from another cluster's. */
+export interface Ownership extends KnownClusters {
+  /** The cluster id that a new etcd would derive from the given members and cluster token. */
+  configured: bigint;
+  provenance?: Provenance | undefined;
+  allowOtherCluster?: boolean;
+}
 
 /** The newest restorable state of the repository; undefined when it holds no backup. */
 export interface NewestBackup {
@@ -16,7 +31,13 @@ export type Decision =
   | { action: 'restore'; reason: LocalizedText; moveAside: boolean }
   /** There is no data and no backup, so etcd starts a new cluster if the caller allows that. */
   | { action: 'begin' }
-  | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string; remedy?: LocalizedText };
+  | {
+      action: 'refuse';
+      code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE';
+      reason: string | LocalizedText;
+      remedy?: LocalizedText;
+      continueWith?: string;
+    };
 
 /**
  * Refuses the data directory of a member that was removed from its cluster. etcd would exit if it were started on this directory, and a
@@ -33,7 +54,7 @@ const REMOVED: Decision = {
 };
 
 /** Decides what `etcd-ops ensure` does with a member's data directory before etcd starts. It is pure, so tests can cover every case. */
-export function decide(state: DataDirState, backup: NewestBackup | undefined, known: KnownClusters): Decision {
+export function decide(state: DataDirState, backup: NewestBackup | undefined, known: Ownership): Decision {
   switch (state.kind) {
     case 'running': {
       const who = state.pid === undefined ? 'another process' : `process ${state.pid}`;
@@ -61,7 +82,7 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
 function decideHealthy(
   { facts, warnings }: { facts: DataDirFacts; warnings: EnsureNote[] },
   backup: NewestBackup | undefined,
-  known: KnownClusters,
+  known: Ownership,
 ): Decision {
   if (isForeign(facts.clusterId, known)) return refuseForeign(facts.clusterId, known);
   if (facts.isRemoved === true) return REMOVED;
@@ -94,7 +115,7 @@ function decideHealthy(
  * - A member of a larger cluster catches up from the other members.
  * - A member that was restored on purpose is meant to be behind. A cluster ID that this cluster used earlier counts as such a restore.
  */
-function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
+function isOldCopy(facts: DataDirFacts, known: Ownership): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);
 }
 
@@ -111,8 +132,13 @@ function whyLeft(facts: DataDirFacts): LocalizedText {
   };
 }
 
+/** Only proof of another cluster counts, because a refusal keeps etcd from starting. */
+function isForeign(clusterId: bigint, known: Ownership): boolean {
+  if (known.allowOtherCluster === true || clusterId === known.configured) return false;
+  return whoseData(clusterId, known.provenance, known) === 'other';
+}
+
 function refuseForeign(clusterId: bigint, known: KnownClusters): Decision {
-  const ids = [...known.recorded].map((id) => id.toString(16)).join(', ');
-  const reason = `the directory holds the data of cluster ${clusterId.toString(16)}, but the backups belong to ${ids}`;
-  return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason };
+  const reason = describeOtherCluster(clusterId, known);
+  return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason, continueWith: '--allow-other-cluster' };
 }

@@ -25,7 +25,7 @@ export const ensureRequestSchema = z.object({
   allowNew: flag('let etcd start a new cluster if there is no data and no backup'),
   allowOlder: flag('accept an older state if the newest captured changes cannot be restored'),
   allMembersLost: flag('allow restoring a member of a multi-member cluster, to `revision`'),
-  allowOtherCluster: flag('accept backups that belong to another cluster'),
+  allowOtherCluster: flag('accept backups that belong to another cluster than the directory or this host'),
   revision: z.int().optional(),
   snapshot: z.string().optional().describe('a pin or a full snapshot, instead of `revision`'),
   timeline: z.int().optional(),

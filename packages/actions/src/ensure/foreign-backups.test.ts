@@ -72,3 +72,16 @@ test.each([
   if (expected === undefined) expect(found).toBeUndefined();
   else expect(found).toMatch(expected);
 });
+
+test('the new cluster id of restored members is no evidence of another cluster', () => {
+  const peerUrls = ['http://a:2380', 'http://b:2380'];
+  const members = peerUrls.map((url, index) => ({
+    id: `${index}`,
+    name: `m${index}`,
+    peerUrls: [url],
+    clientUrls: [],
+  }));
+  const writers = [writer(1, 'x'), writer(2, 'x', { clusterId: 'derived', members })];
+  expect(whyForeign(writers, 2, { ...own, peerUrls })).toBeUndefined();
+  expect(whyForeign(writers, 2, { ...own, peerUrls: ['http://c:2380', 'http://d:2380'] })).toContain('timeline 1');
+});

@@ -16,6 +16,8 @@ export interface OwnCluster {
   host: string;
   /** The cluster id that etcd derives from the given members and token. */
   configured: string;
+  /** The peer URLs of all given members. */
+  peerUrls?: readonly string[];
   /** See `machineId`. */
   machine?: string | undefined;
 }
@@ -31,12 +33,16 @@ export interface OwnCluster {
 export function whyForeign(
   writers: readonly WriterEntry[],
   timeline: number,
-  { host, configured, machine, nowMs }: OwnCluster & { nowMs: number },
+  { host, configured, peerUrls = [], machine, nowMs }: OwnCluster & { nowMs: number },
 ): string | undefined {
   const newest = writerOf(writers, timeline);
   if (newest === undefined) return undefined;
   const { record } = newest;
-  const ours = { host, clusterId: configured, machine };
+  // A restore of several members changes the cluster id, so the id is no evidence against a cluster that has exactly the given members.
+  const { members = [] } = record;
+  const recordedUrls = members.flatMap((member) => member.peerUrls);
+  const hasOurMembers = members.length > 1 && recordedUrls.toSorted().join() === peerUrls.toSorted().join();
+  const ours = { host, clusterId: hasOurMembers ? undefined : configured, machine };
   // Another record fits better if it matches this host in a field in which the newest record differs. Unknown fields do not count.
   const fitsBetter = ({ record: other }: WriterEntry): boolean =>
     (['host', 'clusterId', 'machine'] as const).some(
@@ -80,6 +86,7 @@ export function refuseForeignBackups(
   const reason = whyForeign(writers, plan.timeline, {
     host: hostname(),
     configured,
+    peerUrls: initialCluster.flatMap(({ peerUrls }) => peerUrls),
     machine: machineId(),
     nowMs: Date.now(),
   });
@@ -87,6 +94,6 @@ export function refuseForeignBackups(
   const path = members[0]?.dataDir;
   throw new EtcdOpsError('BACKUP_OF_OTHERS', {
     message: `${path}: the newest backups belong to ${describeOrigin(originOf(plan, writers))}; ${reason}`,
-    facts: { path },
+    facts: { path, continueWith: '--allow-other-cluster' },
   });
 }

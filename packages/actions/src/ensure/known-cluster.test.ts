@@ -1,8 +1,7 @@
-import { parseInitialCluster } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { knownClusters } from './known-cluster.ts';
+import { knownClusters, whoseData } from './known-cluster.ts';
 
 test('the clusters of all timelines are known, and an import without an id is none of them', async () => {
   await using scratch = tempDir();
@@ -11,11 +10,19 @@ test('the clusters of all timelines are known, and an import without an id is no
   for (const [index, clusterId] of ['1f', '2f', '0'].entries()) {
     await repository.addFull(scratch.file('full'), { timeline: index + 1, manifest: { clusterId } });
   }
-  const initialCluster = parseInitialCluster('default=http://localhost:2380');
-  expect(knownClusters(await repository.inventory(), { initialCluster, token: 'etcd-cluster' })).toEqual({
+  expect(knownClusters(await repository.inventory())).toMatchObject({
     recorded: new Set([0x1fn, 0x2fn]),
     newest: 0x2fn,
-    // This is the id of an etcd that is started without flags.
-    configured: 0xcdf818194e3a8c32n,
   });
+});
+
+test.for([
+  ['a restore of an earlier timeline', '9', '1f', 'b', 'own'],
+  ['a restore of other backups', '9', '3f', 'a', 'other'],
+  ['a restore of a snapshot file of this cluster', '9', '0', 'a', 'own'],
+  ['a restore of any other file', '9', '0', 'b', 'unknown'],
+  ['a new cluster beside the receipt of an earlier restore', '8', '1f', 'a', 'other'],
+] as const)('a cluster id that is in no timeline: %s', ([, clusterId, sourceClusterId, member, expected]) => {
+  const known = { recorded: new Set([0x1fn, 0x2fn]), memberIds: new Set(['a']), newest: 0x2fn };
+  expect(whoseData(9n, { clusterId, sourceClusterId, sourceMemberIds: [member] }, known)).toBe(expected);
 });

@@ -1,22 +1,21 @@
-import { computeMembership, type Inventory, type MemberSpec } from '@etcd-ops/core';
+import type { Inventory, Provenance } from '@etcd-ops/core';
 
-/** Ids of clusters whose data may be in the directory; empty when nothing is recorded. */
+/** The clusters whose data the backups contain. The sets are empty when nothing is recorded. */
 export interface KnownClusters {
   recorded: ReadonlySet<bigint>;
-  /** The cluster id that a restore or a new etcd would derive from the given members and cluster token. */
-  configured: bigint;
+  /** The members from which full snapshots were taken. */
+  memberIds: ReadonlySet<string>;
   /** The cluster id in the repository's newest timeline. */
   newest: bigint | undefined;
 }
 
-/** Collects the cluster ids in the backups and the configured one, so that `ensure` can recognise another cluster's data. */
-export function knownClusters(
-  inventory: Inventory,
-  options: { initialCluster: readonly MemberSpec[]; token: string },
-): KnownClusters {
+/** Collects the ids in the backups, so that another cluster's data can be recognised. */
+export function knownClusters(inventory: Inventory): KnownClusters {
   const recorded = new Set<bigint>();
+  const memberIds = new Set<string>();
   let newest: bigint | undefined;
   for (const { record, fulls } of inventory.timelines) {
+    for (const { manifest } of fulls) memberIds.add(manifest.memberId);
     for (const id of [record?.clusterId, ...fulls.map(({ manifest }) => manifest.clusterId)]) {
       // An imported backup has the cluster id 0 if the real id was unknown.
       if (id === undefined || id === '0') continue;
@@ -24,10 +23,32 @@ export function knownClusters(
       recorded.add(newest);
     }
   }
-  return { recorded, configured: computeMembership(options.initialCluster, options.token).clusterId, newest };
+  return { recorded, memberIds, newest };
 }
 
-/** Returns whether the id is that of another cluster. If no ids are recorded, no cluster counts as foreign. */
-export function isForeign(clusterId: bigint, known: KnownClusters): boolean {
-  return known.recorded.size > 0 && !known.recorded.has(clusterId) && known.configured !== clusterId;
+/**
+ * Returns whose data a directory with this cluster id contains. It is `own` if the id is in a timeline, or if a restore of these backups
+ * created it. If the backups record no ids, every directory is `own`. It is `unknown` if the directory was restored from a snapshot file
+ * that names none of the backed-up members, such as a file from `restore --to-file`.
+ */
+export function whoseData(
+  clusterId: bigint,
+  provenance: Provenance | undefined,
+  { recorded, memberIds }: KnownClusters,
+): 'own' | 'other' | 'unknown' {
+  if (recorded.size === 0 || recorded.has(clusterId)) return 'own';
+  // The receipt outlives the data if someone deletes only the folders `snap` and `wal`.
+  if (provenance?.clusterId !== clusterId.toString(16)) return 'other';
+  if (provenance.sourceClusterId !== '0')
+    return recorded.has(BigInt(`0x${provenance.sourceClusterId}`)) ? 'own' : 'other';
+  return provenance.sourceMemberIds.some((id) => memberIds.has(id)) ? 'own' : 'unknown';
+}
+
+/** Says why a directory is not accepted as the data of the backed-up cluster. */
+export function describeOtherCluster(clusterId: bigint, { recorded }: KnownClusters): { en: string; zh: string } {
+  const [own, ids] = [clusterId.toString(16), [...recorded].map((id) => id.toString(16))];
+  return {
+    en: `the directory holds the data of cluster ${own}, but the backups belong to ${ids.join(', ')}`,
+    zh: `该目录中是集群 ${own} 的数据，而备份属于 ${ids.join('、')}`,
+  };
 }

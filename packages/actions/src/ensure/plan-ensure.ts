@@ -2,11 +2,13 @@ import { join } from 'node:path';
 import {
   backedUpDigest,
   BoltFile,
+  computeMembership,
   describeError,
   digestOfRevision,
   ERROR_CODES,
   EtcdOpsError,
   readInventoryHead,
+  readProvenance,
   inspectDataDir,
   isEtcdOpsError,
   openLosses,
@@ -120,7 +122,12 @@ async function nextStep(
   const found = { dataDir, state, warnings: [] };
   // A member that joins an existing cluster gets its data from the other members.
   if (state.kind === 'missing' && request.initialClusterState === 'existing') return { ...found, action: 'joins' };
-  const decision = decide(state, backup, knownClusters(inventoryOf(backups), members));
+  const decision = decide(state, backup, {
+    ...knownClusters(inventoryOf(backups)),
+    configured: computeMembership(members.initialCluster, members.token).clusterId,
+    provenance: await readProvenance(join(dataDir, 'member')),
+    allowOtherCluster: request.allowOtherCluster,
+  });
   switch (decision.action) {
     case 'leave': {
       const moreWarnings = [...besideRestoredWarnings(state, request), ...lossWarnings(inventoryOf(backups))];
@@ -220,10 +227,14 @@ function withoutBackups(error: unknown, state: DataDirState, dataDir: string): E
   return { action: 'left', dataDir, state, warnings: [...state.warnings, warning] };
 }
 
-function refusal({ code, reason, remedy }: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
+function refusal(decision: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
+  const { code, reason, remedy, continueWith } = decision;
   return new EtcdOpsError(code, {
-    message: `${dataDir} cannot be used: ${reason}`,
-    facts: { path: dataDir },
+    message:
+      typeof reason === 'string'
+        ? `${dataDir} cannot be used: ${reason}`
+        : { en: `${dataDir} cannot be used: ${reason.en}`, zh: `无法使用 ${dataDir}：${reason.zh}` },
+    facts: { path: dataDir, continueWith },
     ...(remedy && { remedy }),
   });
 }

@@ -16,7 +16,7 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
     'the certificates and keys of a host must be restored by running the command on that host',
     'filesTo filesHost filesOverwrite',
   ),
-  ...because('a request cannot make the restorer service replace the data of an etcd', 'replace'),
+  ...because('a request cannot make the restorer service replace the data of an etcd', 'replace allowOtherCluster'),
   ...because('the restorer service does not write the key from which a mirror resumes (its checkpoint)', 'forMirror'),
   ...because(
     'the restorer service uses its own decryption keys and temporary directory',

@@ -28,8 +28,8 @@ export const ensureFlags = {
     zh: '恢复多成员集群中的这一个：所有成员的数据都已丢失，并都恢复到同一 --revision',
   }),
   allowOtherCluster: boolean({
-    en: 'restore the newest backups even if they are from a different cluster that has the same name',
-    zh: '即使最新备份属于同名的另一个集群，也用它恢复',
+    en: 'continue even if the backups are from a different cluster; an intact data directory is still kept',
+    zh: '即使备份属于另一个集群也继续；完好的数据目录仍会保留',
   }),
   revision: count({
     section: 'point',

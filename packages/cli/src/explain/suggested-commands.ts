@@ -23,6 +23,13 @@ export function completeSuggestedCommands(error: EtcdOpsError, { command, args }
     remedy.en += ` To get the lost data back: \`${again}\`.`;
     remedy.zh += `找回丢失的数据：\`${again}\`。`;
   }
+  // A refusal names the flag that overrides it in the fact `continueWith`.
+  const flag = facts['continueWith'];
+  if (typeof flag === 'string') {
+    const again = shellLine(['etcd-ops', command.name, ...(withoutSecrets(args, command) ?? args), flag]);
+    remedy.en += ` To continue anyway: \`${again}\`.`;
+    remedy.zh += `如果仍要继续：\`${again}\`。`;
+  }
   if (remedy.en === given.en && remedy.zh === given.zh) return error;
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });
 }

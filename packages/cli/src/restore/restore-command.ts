@@ -101,6 +101,7 @@ export const restoreCommand = defineCommand({
   flagScopes: [
     { options: ['startDataDir', 'clientUrls', 'etcdImage', 'cacert', 'cert', 'key'], needs: ['startFiles'] },
     { options: ['filesHost', 'filesOverwrite'], needs: ['filesTo'] },
+    { options: ['allowOtherCluster'], needs: ['replace'] },
     { options: ['fromVersion'], needs: ['fromFile'] },
   ],
   inherits: () => ({ ...READ_BACKUPS, ...STORE_VIEW }),

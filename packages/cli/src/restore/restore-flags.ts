@@ -112,6 +112,12 @@ export const restoreFlags = {
     en: 'replace the data of a stopped single-member etcd in --data-dir; keeps the owner, the membership and the old data, and bumps the revision',
     zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据，并提升 revision',
   }),
+  allowOtherCluster: boolean({
+    section: 'member',
+    lineOnly: true,
+    en: 'with --replace: replace the data even if the backups are from a different cluster',
+    zh: '配合 --replace：即使备份属于另一个集群，也替换数据',
+  }),
   allMembers: boolean({
     section: 'member',
     en: 'restore all members (1 to 7), into --data-dir with {name} replaced, or else <data-dir>-<name>',

@@ -5,6 +5,7 @@ import {
   planMemberDirectories,
   planInPlace,
   previewInPlace,
+  refuseOtherCluster,
 } from '@etcd-ops/actions/restore';
 import { ownText } from '@etcd-ops/texts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
@@ -43,6 +44,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
   await using source = await planSource({ ...options, ...bump }, signal);
   const inPlace = planInPlace(source, old, given);
+  if (!options.allowOtherCluster) refuseOtherCluster(source, old);
   const { restore, directories } = inPlace;
   if (inPlace.membership !== undefined) {
     noteIdleFlags(options, MEMBERSHIP_FLAGS);

@@ -289,8 +289,6 @@ const TEXTS = {
     `The revision goes backwards, so clients that still watch the old etcd keep their cached state and miss new writes. Restart all clients, or restore with ${flags}.`,
   nothingReplaced: ({ path }: { path: string }) =>
     `${path} contained no data. Check that it is the data directory of your etcd.`,
-  replacesOtherCluster: ({ own, backedUp }: { own: string; backedUp: string }) =>
-    `The old data directory belongs to cluster ${own}, but the backups belong to cluster ${backedUp}. Check --cluster-name before you start etcd.`,
   replacesNewerData: ({ revision }: { revision: number }) =>
     `The old data directory reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after the daemon has uploaded its next incremental backup.`,
   sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>

@@ -78,7 +78,10 @@ test('without a folder of its own, the log is restored with the data', async () 
   const settings = { ...SETTINGS, jobWalDir: undefined };
   await fillVolume(settings, backups.store, signal);
   await swapMember(inPlaceTarget(settings));
-  expect([readdirSync(onVolume('data/member')), readdirSync(onVolume('wal'))]).toEqual([['snap', 'wal'], ['0.wal']]);
+  expect([readdirSync(onVolume('data/member')), readdirSync(onVolume('wal'))]).toEqual([
+    ['etcd-ops-restored.json', 'snap', 'wal'],
+    ['0.wal'],
+  ]);
 });
 
 test('a fill that fails leaves the old data, and nothing that could be swapped in', async () => {

@@ -178,15 +178,10 @@ function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore
   return bumped?.revision ?? Math.max(safeRevision, oldRevision + UNCOMMITTED_REVISIONS_MAX);
 }
 
-function oldDataWarnings({ plan, captured, origin }: PlannedRestore, old: StoppedMember): Warning[] {
-  const { hasData, dataDir, clusterId, revision = 0 } = old;
+function oldDataWarnings({ plan, captured }: PlannedRestore, old: StoppedMember): Warning[] {
+  const { hasData, dataDir, revision = 0 } = old;
   if (!hasData) {
     return [new Warning('nothingReplaced', { path: dataDir })];
-  }
-  // An imported backup has the cluster ID 0 if its cluster is unknown.
-  const [own, backedUp] = [clusterId?.toString(16), origin?.clusterId ?? '0'];
-  if (own !== undefined && backedUp !== '0' && own !== backedUp) {
-    return [new Warning('replacesOtherCluster', { own, backedUp })];
   }
   const isAhead = captured !== undefined && isNewestState(plan, captured) && revision > plan.revision;
   return isAhead ? [new Warning('replacesNewerData', { revision })] : [];

@@ -9,9 +9,11 @@ import {
   holdLock,
   identityOfWal,
   isEtcdOpsError,
+  type Provenance,
   listWalSegments,
   type Membership,
   occupies,
+  readProvenance,
   readStoredMembers,
   readStoreInfo,
   skimLog,
@@ -29,6 +31,7 @@ export interface StoppedMember extends Directories {
   owner: Owner | undefined;
   members?: Membership['members'] | undefined;
   clusterId?: bigint | undefined;
+  provenance?: Provenance | undefined;
   revision?: number | undefined;
   database?: string;
   term?: number | undefined;
@@ -133,7 +136,7 @@ function ownerToKeep(path: string): Owner | undefined {
 async function readMember(
   folder: string,
   walDir: string | undefined,
-): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision' | 'database' | 'term' | 'v2Keys'>> {
+): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'provenance' | 'revision' | 'database' | 'term' | 'v2Keys'>> {
   const [database, ownLog] = [join(folder, 'snap', 'db'), join(folder, 'wal')];
   // Refuse a --wal-dir if the member has its own WAL, and a WAL that is in neither place. An old WAL that is not moved aside would be
   // applied to the restored database.
@@ -158,6 +161,7 @@ async function readMember(
   return {
     members: members?.length ? members.map((member) => ({ ...member, id: BigInt(`0x${member.id}`) })) : undefined,
     clusterId: await unlessDamaged(walDir ?? ownLog, () => readClusterId(walDir ?? ownLog)),
+    provenance: await readProvenance(folder),
     revision: (await fromDatabase(readStoreInfo))?.revision,
     database,
     ...(await skimLog(folder, walDir)),

@@ -28,8 +28,24 @@ export interface WantedReceipt<Report> {
   resultOf: (report: Report) => Receipt['result'];
 }
 
+/**
+ * Says where the data of a restored directory came from. A restore may give the cluster a new ID, which the backups learn only with the
+ * next full snapshot. Until then, nothing else connects the directory with its backups. All IDs are hexadecimal.
+ */
+export interface Provenance {
+  /** The ID of the restored cluster. */
+  clusterId: string;
+  /** The ID of the cluster that was backed up. It is '0' for a snapshot file, which does not record the ID. */
+  sourceClusterId: string;
+  /** The members that the restored snapshot listed. */
+  sourceMemberIds: string[];
+}
+
+/** The content of a receipt file. Every restore writes the provenance, and only a restore with a request ID writes the other fields. */
+export type ReceiptFile = Partial<Receipt> & { provenance?: Provenance };
+
 /** Writes the receipt of a data directory. The file becomes durable when its directory is synced. */
-export async function writeReceipt(dataDir: string, receipt: Receipt): Promise<void> {
+export async function writeReceipt(dataDir: string, receipt: ReceiptFile): Promise<void> {
   await writeReceiptIn(join(dataDir, 'member'), receipt);
 }
 
@@ -39,21 +55,36 @@ export async function readReceipt(dataDir: string): Promise<Receipt | undefined>
 }
 
 /** Writes the receipt directly into `directory`. A restore whose output is a single file stores the receipt next to that file. */
-export async function writeReceiptIn(directory: string, { id, result }: Receipt): Promise<void> {
-  const text = JSON.stringify({ tool: 'etcd-ops', version: 1, id, result });
+export async function writeReceiptIn(directory: string, { id, result, provenance }: ReceiptFile): Promise<void> {
+  const text = JSON.stringify({ tool: 'etcd-ops', version: 1, id, result, provenance });
   await writeFileAtomic(join(directory, RECEIPT_NAME), Buffer.from(`${text}\n`));
 }
 
 export async function readReceiptIn(directory: string): Promise<Receipt | undefined> {
+  const value = await readReceiptFile(directory);
+  return isReceipt(value) ? { id: value.id, result: value.result } : undefined;
+}
+
+/** Reads the provenance from the folder `member` of a data directory. Returns undefined if none is recorded, or if it is unreadable. */
+export async function readProvenance(memberFolder: string): Promise<Provenance | undefined> {
+  const { provenance } = ((await readReceiptFile(memberFolder)) ?? {}) as { provenance?: Partial<Provenance> | null };
+  const { clusterId, sourceClusterId, sourceMemberIds } = provenance ?? {};
+  const isValid = isId(clusterId) && isId(sourceClusterId) && Array.isArray(sourceMemberIds);
+  return isValid ? { clusterId, sourceClusterId, sourceMemberIds: sourceMemberIds.filter(isId) } : undefined;
+}
+
+async function readReceiptFile(directory: string): Promise<unknown> {
   const path = join(directory, RECEIPT_NAME);
   try {
     const stats = await lstat(path);
-    if (!stats.isFile() || stats.size > BYTES_MAX) return undefined;
-    const value: unknown = JSON.parse(await readFile(path, 'utf8'));
-    return isReceipt(value) ? { id: value.id, result: value.result } : undefined;
+    return stats.isFile() && stats.size <= BYTES_MAX ? JSON.parse(await readFile(path, 'utf8')) : undefined;
   } catch {
     return undefined;
   }
+}
+
+function isId(value: unknown): value is string {
+  return typeof value === 'string' && /^[0-9a-f]{1,16}$/.test(value);
 }
 
 function isReceipt(value: unknown): value is Receipt {

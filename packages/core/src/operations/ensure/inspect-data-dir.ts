@@ -5,6 +5,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkPagesAndRows } from '../../formats/mvcc/check-store.ts';
 import { digestOfRevision, readStoreInfo, type StoreInfo } from '../../formats/mvcc/store-info.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
+import { readMemberIds } from '../../formats/datadir/member-ids.ts';
 import { RECEIPT_NAME } from '../../formats/datadir/receipt.ts';
 import { occupies } from '../../formats/datadir/broken-name.ts';
 import { matchLog } from '../replay/match-log.ts';
@@ -155,7 +156,7 @@ async function inspectMember(
     entriesAhead,
     authChangesAhead: afterLog?.authChanges ?? 0,
     lastTerm: Math.max(wal.lastTerm, ...wal.snapshots.map(({ term }) => term)),
-    members: countMembers(file),
+    members: readMemberIds(file).length,
     ...(file.bucket('members_removed')?.get(wal.memberId.toString(16)) === undefined ? {} : { isRemoved: true }),
     databaseBytes: file.fileBytes,
     walBytes: wal.bytes,
@@ -250,14 +251,6 @@ function receivedDatabasePath(snapDir: string, index: number): string {
 
 function digestOrNull(file: BoltFile, revision: Revision): string | null {
   return digestOfRevision(file, revision)?.digest ?? null;
-}
-
-function countMembers(file: BoltFile): number {
-  let members = 0;
-  const cursor = file.bucket('members')?.cursor();
-  if (cursor === undefined) return 0;
-  for (let found = cursor.first(); found; found = cursor.next()) members++;
-  return members;
 }
 
 /** Classifies the directory by its file names alone. Returns undefined if it looks like an etcd data directory. */

@@ -1,3 +1,4 @@
+import { readMemberIds } from '../../formats/datadir/member-ids.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import type { Bucket } from '../../formats/bolt/bucket.ts';
@@ -23,6 +24,7 @@ const SCHEDULED_COMPACT = 'scheduledCompactRev';
 
 export interface FullFacts {
   info: StoreInfo;
+  memberIds: string[];
   /** Leases in the full snapshot. */
   leases: Map<bigint, StoredLease>;
   /** Collects the lease TTLs that were recorded after the full snapshot. */
@@ -49,7 +51,13 @@ export async function readFullFacts(file: BoltFile, options: RestoreOptions): Pr
   const leases = readLeases(file);
   const liveLeases = cutFull ? await leasesOfLiveKeys(file, revision, { signal: options.signal }) : [];
   const chainLeases = new ChainLeases(options, leases);
-  return { info, leases, chainLeases, referencedLeases: new Map([...liveLeases].map((id) => [id, revision])) };
+  return {
+    info,
+    memberIds: readMemberIds(file),
+    leases,
+    chainLeases,
+    referencedLeases: new Map([...liveLeases].map((id) => [id, revision])),
+  };
 }
 
 /** Writes the leases and the new cluster membership into the restored database. */

@@ -6,7 +6,7 @@ import { FIRST_WAL_NAME } from '../../formats/datadir/wal-format.ts';
 import type { Member } from '../../formats/datadir/membership.ts';
 import { describeError } from '../../base/errors.ts';
 import { occupies } from '../../formats/datadir/broken-name.ts';
-import { writeReceipt, type Receipt } from '../../formats/datadir/receipt.ts';
+import { writeReceipt, type ReceiptFile } from '../../formats/datadir/receipt.ts';
 import { directoriesOf } from './restore-options.ts';
 import type { StageMarker } from './stage-marker.ts';
 import { StagedDirectory } from './staged-directory.ts';
@@ -70,8 +70,8 @@ export class MemberStages {
     }
   }
 
-  /** Writes the restore's ID and result into each directory. If this process is killed, `finishKilledRestore` reads them. */
-  async sign(receipt: Receipt): Promise<void> {
+  /** Writes the receipt into each directory. If this process is killed, `finishKilledRestore` reads the restore's ID and result there. */
+  async sign(receipt: ReceiptFile): Promise<void> {
     for (const { data } of this.members) await writeReceipt(data.content, receipt);
   }
 

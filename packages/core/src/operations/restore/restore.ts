@@ -3,6 +3,7 @@ import { usersOf } from '../../repository/auth-state.ts';
 import { mkdir, rm } from 'node:fs/promises';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
+import type { Provenance } from '../../formats/datadir/receipt.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { decodeAlarm, type StoredAlarm } from '../../formats/mvcc/store-info.ts';
 import { withReadCache } from '../../repository/read-cache.ts';
@@ -47,11 +48,10 @@ export async function restore(given: RestoreOptions): Promise<RestoreReport> {
   let stages: MemberStages | undefined;
   try {
     stages = await MemberStages.prepare(settings.members, { request: options.receipt?.id, signal: options.signal });
-    const report = await buildMembers(stages, options, settings, phases);
+    const { report, provenance } = await buildMembers(stages, options, settings, phases);
     // The receipt is written before the rename, so that a later process can finish the restore if this one is killed.
-    if (options.receipt !== undefined) {
-      await stages.sign({ id: options.receipt.id, result: options.receipt.resultOf(report) });
-    }
+    const request = options.receipt && { id: options.receipt.id, result: options.receipt.resultOf(report) };
+    await stages.sign({ ...request, provenance });
     await phases.run('publish', 0, () => stages!.publish());
     report.warnings.push(...(await stages.close()));
     return { ...report, phaseMs: phases.elapsedMs };
@@ -72,12 +72,12 @@ async function buildMembers(
   options: RestoreOptions,
   settings: RestoreSettings,
   phases: Phases,
-): Promise<BuiltReport> {
+): Promise<{ report: BuiltReport; provenance: Provenance }> {
   const { plan, signal } = options;
   const { full, deltas } = plan;
   const firstStage = stages.members[0]!;
   const built = await buildDatabase(firstStage, options, settings, phases);
-  const { fetched, appended, leases, warnings, database } = built;
+  const { fetched, appended, leases, warnings, database, sourceMemberIds } = built;
   const databaseBytes = database.bytes;
   const { lower } = fetched;
   // Every member gets the same database. Only the WAL identifies the member.
@@ -85,7 +85,7 @@ async function buildMembers(
     writeMembers(stages, settings, { signal, onBytes, databaseBytes }),
   );
   const hash = options.hashKv === true ? await hashOf(firstStage.databasePath, signal) : undefined;
-  return {
+  const report: BuiltReport = {
     cluster: plan.cluster,
     timeline: plan.timeline,
     revision: plan.revision,
@@ -113,12 +113,15 @@ async function buildMembers(
     ...bumpOf(options, settings),
     warnings: [...plan.warnings, ...warnings],
   };
+  const clusterId = report.clusterId.toString(16);
+  return { report, provenance: { clusterId, sourceClusterId: full.manifest.clusterId, sourceMemberIds } };
 }
 
 interface BuiltDatabase extends Pick<WrittenRows, 'fetched' | 'appended'> {
   leases: LeasePlan;
   warnings: Warning[];
   database: DatabaseOutcome;
+  sourceMemberIds: string[];
 }
 
 async function buildDatabase(
@@ -166,7 +169,14 @@ async function buildDatabase(
     // A restore of prefixes always rewrites the rows, so there is a compaction.
     warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
   }
-  return { fetched, appended, leases, warnings: [...warnings, ...outcomeWarnings(database)], database };
+  return {
+    fetched,
+    appended,
+    leases,
+    warnings: [...warnings, ...outcomeWarnings(database)],
+    database,
+    sourceMemberIds: facts.memberIds,
+  };
 }
 
 /** Writes each member's raft files, and copies the first member's database to the others. */
