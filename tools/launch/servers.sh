@@ -6,6 +6,8 @@ etcd_version=3.5.37
 nats_server_version=2.15.4
 # The Go that builds nats-server. The packages ship that build, with this Go's standard library in it.
 nats_go_version=1.27.5
+# A version in GOTOOLCHAIN overrides it, for a module proxy that lacks this one. `local` does not, because Go's container images set that.
+case ${GOTOOLCHAIN:-} in go1*) nats_go_version=${GOTOOLCHAIN#go} ;; esac
 
 # True if the file is executable and is not an etcd older than 3.4. Ubuntu 22.04, for example, has etcd 3.3.
 is_usable() {

@@ -107,7 +107,7 @@ if [ -z "$nats" ]; then
       cd "$work/nats" && go_build nats-server "$nats_server_version" &&
         go list -deps -f '{{with .Module}}{{.Path}} {{.Dir}}{{end}}' "$module" >modules &&
         LC_ALL=C sort -u modules | while read -r name folder; do printf '\n%s\n\n' "$name" && cat "$folder"/LICENSE* || exit; done >LICENSE
-    ) || unavailable "nats-server could not be built: $(cause)"
+    ) || unavailable "nats-server could not be built with Go $nats_go_version (GOTOOLCHAIN=go<version> selects another): $(cause)"
     mv "$work/nats" "$tools/nats.part.$$"
     mv "$tools/nats.part.$$" "$nats"
   fi

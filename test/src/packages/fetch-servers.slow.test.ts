@@ -76,6 +76,16 @@ describe('without packages of Debian', skipFor(isInstalled ? 'nats-server is ins
   });
 });
 
+test.each([
+  ['go1.99.1', /^go1\.99\.1$/],
+  ['local', /^go1\.\d+\.\d+$/],
+])('only a version in GOTOOLCHAIN replaces the Go that builds nats-server: %s', async (given, used) => {
+  await using scratch = tempDir();
+  const build = 'fetch_env() { [ "$2" != build ] || printf %s "$GOTOOLCHAIN"; }; go_build nats-server 2.0.0';
+  const { stdout } = await launch(scratch, `GOTOOLCHAIN=${given}; . "$root/tools/launch/servers.sh"; ${build}`);
+  expect(stdout).toMatch(used);
+});
+
 test('the Node of PATH is used where npm does not have ours', async () => {
   await using scratch = tempDir();
   writeProgram(scratch.file('bin', 'npm'), 'case "$*" in *" node-"*) exit 1 ;; esac');
