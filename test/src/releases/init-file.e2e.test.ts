@@ -34,6 +34,7 @@ test.for([
   { release: '0.8', storesFiles: true },
   { release: '0.9', storesFiles: true },
   { release: '0.10', storesFiles: true },
+  { release: '0.11', storesFiles: true },
 ])(
   'the file of init $release still works, stores files of the host only on request, and survives a rotation',
   skipFor(missingServers()),
@@ -94,7 +95,7 @@ test.for([
   },
 );
 
-test.for(['0.7', '0.8', '0.9', '0.10'])(
+test.for(['0.7', '0.8', '0.9', '0.10', '0.11'])(
   'both stores of init %s open with the recovery key, and the copy keeps a pin that the first store loses',
   async (release) => {
     await using scratch = tempDir();

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LocalStore, readInventory } from '@etcd-ops/core';
+import { LocalStore, readInventory, restorableRanges } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { beforeSuite, Keys, Repository, runCliOk, startDaemon } from '../fixture/index.ts';
@@ -44,13 +44,17 @@ describe.for(archives)('what the release of %s left', skipFor(missingServers()),
     const identity = ['--name=m1', `--initial-cluster=${initialCluster}`, `--initial-cluster-token=${token}`];
     await runCliOk(['restore', '--from-file', scratch.file('last.db'), '--data-dir', dataDir, ...identity]);
     await using etcd = await startEtcd({ version: version!, dataDir });
+    // After this compaction, only the release's NATS data has the revisions that are in no delta.
+    await new Keys(etcd).compact(last.revision);
     const stateDir = scratch.file('state');
     const flags = [...repository, `--state-dir=${stateDir}`, `--endpoints=${etcd.endpoint}`];
     await using daemon = await startDaemon(flags, { stateDir, cluster });
     await daemon.tasks.store(await new Keys(etcd).put('after', 'the upgrade'));
     expect(await new Repository(scratch.file('backups'), cluster).head()).toBe(last.revision + 1);
     expect((await daemon.stop()).exitCode).toBe(0);
-    expect((await readInventory(new LocalStore(scratch.file('backups')), cluster)).timelines).toHaveLength(1);
+    const inventory = await readInventory(new LocalStore(scratch.file('backups')), cluster);
+    expect(inventory.timelines).toHaveLength(1);
+    expect(restorableRanges(inventory)).toMatchObject([{ from: 1, to: last.revision + 1 }]);
     await judgeRestored(lost, last);
     await runCliOk(['verify', ...repository]);
   });

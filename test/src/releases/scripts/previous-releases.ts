@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 export const ROOT = join(import.meta.dirname, '..', '..', '..', '..');
 
 /** The commits of the two previous releases, the older one first. */
-const COMMITS = { '0.9': 'd5d81c138', '0.10': 'a6cbecf36' };
+const COMMITS = { '0.10': 'a6cbecf36', '0.11': 'ce2786b80' };
 export type Release = keyof typeof COMMITS;
 export const RELEASES = Object.keys(COMMITS) as Release[];
 
