@@ -30,6 +30,16 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/core/src/operations/{copy,merge,retention}/*.test.ts',
     ],
   },
+  pauses: {
+    files: [
+      ...inFolder('packages/core/src', 'formats/delta/pause-records repository/planning/recorded-pause'),
+      ...inFolder('services/watcher/src/capture', 'pause-detector'),
+    ],
+    tests: [
+      'packages/core/src/repository/planning/recorded-pause.test.ts',
+      'services/watcher/src/capture/pause-detector.test.ts',
+    ],
+  },
   losses: {
     files: [
       ...inFolder('packages/core/src', 'repository/lost-state repository/origins operations/moments/trace-origin'),

@@ -94,6 +94,7 @@ export { decodeDelta } from './formats/delta/decode-delta.ts';
 export { DeltaEncoder, type FinishedDelta } from './formats/delta/delta-encoder.ts';
 export { DeltaReader } from './formats/delta/delta-reader.ts';
 export { DELTA_BYTES_MAX, type ObservedTime } from './formats/delta/delta-format.ts';
+export { PauseRecords, withoutPauseRecords, type Capture } from './formats/delta/pause-records.ts';
 export { decodeClusterName, encodeClusterName } from './repository/keys/cluster-name.ts';
 export {
   clusterPrefix,

@@ -5,6 +5,7 @@ import {
   encryptionOfPacking,
   LEASE_OBJECT_RECORDS_MAX,
   nameOfLeases,
+  PauseRecords,
   STORED_PLAIN,
   Yielder,
   type FinishedDelta,
@@ -86,6 +87,7 @@ class DeltaCutter {
   #position: CutPosition | undefined;
   #encoder: DeltaEncoder | undefined;
   #rowsSequence = 0;
+  readonly #pauses = new PauseRecords();
   /** Lease records that arrived without rows. They go into the next delta, or into a separate object if no key change follows. */
   readonly #waitingLeaseEvents: RowsRead[] = [];
 
@@ -137,6 +139,13 @@ class DeltaCutter {
     this.#options.onRows?.(rows, fromRow, event);
     this.#encoder.addLeases(event.leases);
     this.#encoder.addTime(event.last, event.observedMs);
+    if (event.capture !== undefined) {
+      this.#pauses.add(
+        this.#position.revision + 1,
+        { revision: event.last, observedMs: event.observedMs },
+        event.capture,
+      );
+    }
     this.#position = { ...this.#position, revision: event.last, sequence: event.lastPartSequence };
     this.#rowsSequence = event.lastPartSequence;
   }
@@ -144,6 +153,7 @@ class DeltaCutter {
   /** Completes the delta that is being built, if there is one. */
   *close(): Generator<CutStep> {
     if (this.#encoder === undefined || this.#position === undefined) return;
+    this.#encoder.addLeases(this.#pauses.take());
     const delta = this.#encoder.finish();
     const { facts } = delta;
     this.#encoder = undefined;

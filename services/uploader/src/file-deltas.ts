@@ -3,11 +3,13 @@ import {
   DeltaEncoder,
   deltaKey,
   encryptionOfPacking,
+  PauseRecords,
   putDelta,
   readLeases,
   readStoreInfo,
   rowsAbove,
   Yielder,
+  type Capture,
   type ObjectStore,
   type Packing,
   type Revision,
@@ -31,6 +33,8 @@ export interface FileDeltasOptions {
   after: Revision;
   /** The start time of the snapshot. Every change in the file was made at or before this time. */
   beganMs: number;
+  /** The pause that these deltas end, if the watcher has described it. */
+  capture?: Capture | undefined;
   deltaObjectBytesMax: number;
   packing: Packing;
   store: ObjectStore;
@@ -57,6 +61,11 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
   using file = BoltFile.open(path);
   const put = async (encoder: DeltaEncoder): Promise<void> => {
     encoder.addTime(encoder.lastRevision, options.beganMs);
+    if (options.capture !== undefined) {
+      const pauses = new PauseRecords();
+      pauses.add(stored.revision + 1, { revision: encoder.lastRevision, observedMs: options.beganMs }, options.capture);
+      encoder.addLeases(pauses.take());
+    }
     const delta = encoder.finish();
     const { cluster, timeline, beganMs, packing } = options;
     const { firstRevision: first, lastRevision: last } = delta.facts;

@@ -168,6 +168,7 @@ async function storeFull(
     origins,
     packing,
     finishedMs: full.finishedMs,
+    isOneOff: !isWatched || (options.isOneOff === true && options.isGuest !== true),
   };
   const capturedBy = isWatched && !stale ? await orCancelled(fleetId(bus), signal) : undefined;
   const { revision } = checked.info;
@@ -303,9 +304,9 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
  * requested for a catch-up, and if the snapshot contains all of those revisions.
  */
 async function uploadMissedRevisions(
-  { after }: FullTask,
+  { after, pause }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },
-  { spec, store, packing, deltaObjectBytesMax, metrics, logger, review, context }: FullTaskOptions,
+  { spec, store, packing, deltaObjectBytesMax, metrics, logger, review, context, isOneOff }: FullTaskOptions,
 ): Promise<StoredFileDeltas | undefined> {
   const { spooled, checked, timeline, clusterId } = facts;
   if (after === undefined || checked.info.compactRevision > after || checked.info.revision < after) return undefined;
@@ -318,6 +319,10 @@ async function uploadMissedRevisions(
     clusterId,
     after,
     beganMs: spooled.beganMs,
+    capture: pause && {
+      currentMs: pause.from === undefined ? 0 : Date.parse(pause.from),
+      ...(isOneOff && { isOneOff }),
+    },
     deltaObjectBytesMax,
     packing,
     store,

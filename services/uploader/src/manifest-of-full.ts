@@ -28,6 +28,8 @@ interface ManifestInput {
   finishedMs: number;
   /** The id of the daemon or fleet that captures this cluster. It is absent if deltas are disabled or the snapshot is stale. */
   capturedBy: string | undefined;
+  /** True if no daemon captures the changes between the backups. */
+  isOneOff: boolean;
 }
 
 /** Builds the manifest that is stored beside a full snapshot. It records the snapshot's revision, source, checksums and encryption. */
@@ -43,6 +45,7 @@ export async function buildManifest({
   packing,
   finishedMs,
   capturedBy,
+  isOneOff,
 }: ManifestInput): Promise<FullManifest> {
   const { codec, recipients } = packing;
   const { info } = checked;
@@ -75,6 +78,8 @@ export async function buildManifest({
     ...(capturedBy === undefined ? {} : { capturedBy }),
     cause: task.cause,
     ...(task.interim === true ? { interim: true } : {}),
+    ...(isOneOff ? { oneOff: true } : {}),
+    ...(task.pause === undefined ? {} : { pause: task.pause }),
     taskId: task.id,
     ...(task.tick === undefined ? {} : { tick: new Date(task.tick).toISOString() }),
     ...(source.stale ? { stale: true } : {}),

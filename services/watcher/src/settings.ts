@@ -91,4 +91,7 @@ export const watcherSettings = z.object({
   ),
 });
 
-export type WatcherSettings = z.output<typeof watcherSettings>;
+export type WatcherSettings = z.output<typeof watcherSettings> & {
+  /** Set for a one-off backup, whose end is not recorded as a stop of the capture. */
+  isOneOff?: boolean;
+};

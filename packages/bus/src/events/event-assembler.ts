@@ -84,8 +84,8 @@ function rowsEvent(
   leases: LeaseRecord[],
   keepFrom: Revision,
 ): EventMessage & { rows: RowBlock } {
-  const { timeline, clusterId, last, observedMs, digest, digestRows } = headers;
-  const common = { kind: 'rows', timeline, clusterId, leases, observedMs } as const;
+  const { timeline, clusterId, last, observedMs, digest, digestRows, capture } = headers;
+  const common = { kind: 'rows', timeline, clusterId, leases, observedMs, ...(capture && { capture }) } as const;
   if (headers.first >= keepFrom) {
     return { ...common, first: headers.first, last, rowBlock: rows.bytes, rows, digest, digestRows };
   }

@@ -24,6 +24,8 @@ const HEADER = {
   digest: 'Etcdops-Digest',
   digestRows: 'Etcdops-Digest-Rows',
   observedMs: 'Etcdops-Observed-Ms',
+  currentMs: 'Etcdops-Current-Ms',
+  oneOff: 'Etcdops-One-Off',
   cause: 'Etcdops-Cause',
   after: 'Etcdops-After',
   compacted: 'Etcdops-Compacted',
@@ -74,6 +76,8 @@ export function encodeHeaders(headers: EventHeaders): MsgHdrs {
   set(HEADER.digest, headers.digest ?? undefined);
   set(HEADER.digestRows, headers.digestRows);
   set(HEADER.observedMs, headers.observedMs);
+  set(HEADER.currentMs, headers.capture?.currentMs);
+  set(HEADER.oneOff, headers.capture?.isOneOff && 1);
   set(HEADER.cause, headers.cause);
   set(HEADER.after, headers.after);
   set(HEADER.compacted, headers.compacted);
@@ -107,6 +111,8 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
   const after = optionalInteger(HEADER.after);
   const compacted = optionalInteger(HEADER.compacted);
   const leasesAskedTo = optionalInteger(HEADER.leasesAskedTo);
+  const currentMs = optionalInteger(HEADER.currentMs);
+  const oneOff = text(HEADER.oneOff) === '1' && { isOneOff: true as const };
   const headers: EventHeaders = {
     kind,
     epoch: requireMatch(HEADER.epoch, text(HEADER.epoch), /^[0-9a-f]{32}$/),
@@ -122,6 +128,7 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
     part,
     parts,
     payloadBytes: decodeInteger(HEADER.payloadBytes, text(HEADER.payloadBytes)),
+    ...(currentMs === undefined ? {} : { capture: { currentMs, ...oneOff } }),
     ...(cause === undefined ? {} : { cause }),
     ...(after === undefined ? {} : { after }),
     ...(compacted === undefined ? {} : { compacted }),

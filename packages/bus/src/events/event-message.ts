@@ -1,4 +1,4 @@
-import { EtcdOpsError, type RowBlock, type LeaseRecord, type Revision } from '@etcd-ops/core';
+import { EtcdOpsError, type Capture, type RowBlock, type LeaseRecord, type Revision } from '@etcd-ops/core';
 
 /**
  * The changes captured from etcd in the complete revisions `first` to `last`. If the event has no rows and carries only lease TTLs, `first`
@@ -14,6 +14,8 @@ export interface RowsEvent {
   leases: LeaseRecord[];
   /** Time at which the watcher received the last row, ms since the epoch. */
   observedMs: number;
+  /** What the watcher knows about a pause before these rows. Versions up to 0.11 do not send it. */
+  capture?: Capture;
   /** The `RevisionDigest` of the rows in revision `last`, or null if the digest is unknown. */
   digest: string | null;
   digestRows: number;
@@ -68,6 +70,7 @@ export interface EventHeaders {
   digest: string | null;
   digestRows: number;
   observedMs: number;
+  capture?: Capture;
   cause?: StartCause;
   after?: Revision;
   compacted?: Revision;
@@ -84,10 +87,10 @@ export function headersOf(message: EventMessage, epoch: string, payloadBytes: nu
   const leasesAsked = message.leasesAskedTo === undefined ? {} : { leasesAskedTo: message.leasesAskedTo };
   const common = { epoch, timeline, clusterId, digest, observedMs, part: 1, parts, payloadBytes, ...leasesAsked };
   if (message.kind === 'rows') {
-    const { first, last, digestRows } = message;
+    const { first, last, digestRows, capture } = message;
     // A row block begins with its number of rows.
     const counts = { rowCount: message.rowBlock.readUInt32LE(0), leaseCount: message.leases.length };
-    return { kind, ...common, ...counts, first, last, digestRows };
+    return { kind, ...common, ...counts, first, last, digestRows, ...(capture && { capture }) };
   }
   return {
     kind,

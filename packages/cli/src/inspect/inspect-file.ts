@@ -29,6 +29,7 @@ import {
   transferDamage,
   walSegmentOf,
   Warning,
+  withoutPauseRecords,
 } from '@etcd-ops/core';
 import { iso } from '../store/object-facts.ts';
 import type { InspectContext, Inspection } from './inspection.ts';
@@ -201,7 +202,7 @@ async function inspectDelta(path: string, recognised: RecognisedFile, context: I
       rows: facts.rowCount,
       rowBytes: facts.rowBytes,
       rowBlocks: rowBlocks.length,
-      leases: leases.length,
+      leases: withoutPauseRecords(leases).length,
       firstObserved: iso(facts.firstObservedMs),
       lastObserved: iso(facts.lastObservedMs),
       clusterId: facts.clusterId.toString(16),

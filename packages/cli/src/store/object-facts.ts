@@ -5,6 +5,7 @@ import {
   type FullEntry,
   type Identities,
   type ObjectStore,
+  withoutPauseRecords,
 } from '@etcd-ops/core';
 
 export type Facts = Record<string, unknown>;
@@ -43,7 +44,7 @@ export async function deltaFacts(
     lastRevision: facts.lastRevision,
     rows: facts.rowCount,
     rowBytes: facts.rowBytes,
-    leases: leases.length,
+    leases: withoutPauseRecords(leases).length,
     firstObserved: iso(facts.firstObservedMs),
     lastObserved: iso(facts.lastObservedMs),
     clusterId: facts.clusterId.toString(16),

@@ -145,6 +145,13 @@ export const fullManifestSchema = lazily(() =>
       cause: textField(),
       /** Set if the snapshot was built only so that restores have fewer deltas to apply. The retention policy does not count it. */
       interim: z.literal(true).exactOptional(),
+      /** Set if no daemon captured the changes around this snapshot: it is a one-off backup, or deltas are disabled. */
+      oneOff: z.literal(true).exactOptional(),
+      /**
+       * Set if the snapshot ended a pause of the capture, which began `after` this revision. `from` is the last time at which etcd is
+       * known to have had no later revision.
+       */
+      pause: z.object({ after: countField(), from: timeField().exactOptional() }).exactOptional(),
       /**
        * The id and the tick of the task that requested the snapshot. A retried task uses these two fields to find the snapshot that it
        * already took.

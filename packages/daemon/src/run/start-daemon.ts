@@ -316,7 +316,11 @@ async function createServices(
   // How the daemon is fenced if its etcd has diverged from the backups. Only the standby election creates a fence file, so that needs both
   // --standby and a private NATS. All other daemons use a fence record in the repository.
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
-  const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
+  const watcher = createWatcherService(
+    context,
+    { ...watcherSettings.parse({}), ...renewal, isOneOff: services === 'capture' },
+    fence,
+  );
   if (services === 'capture') return [uploader, finalDelta, watcher];
   // These services are loaded only here, because a single backup does not need them.
   const [

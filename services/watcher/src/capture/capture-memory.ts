@@ -1,5 +1,6 @@
 import type { StreamConnection } from '@etcd-ops/bus';
 import { CaptureLag } from './capture-lag.ts';
+import { PauseDetector } from './pause-detector.ts';
 import type { RevisionHole } from './revision-assembler.ts';
 import { TtlBacklog } from '../leases/ttl-backlog.ts';
 
@@ -25,6 +26,7 @@ export class CaptureMemory {
   #hole: RevisionHole | undefined;
   /** The lag that `status` reports. */
   readonly lag = new CaptureLag();
+  readonly pauses = new PauseDetector();
   readonly ttls = new TtlBacklog();
   /** The last captured revision when the previous attempt to watch the cluster ended, or 0 before the first attempt. */
   capturedRevision = 0;

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { beginHistory } from '../resume/begin-history.ts';
 import { CaptureWatch } from './capture-watch.ts';
 import { MemoryBudget } from './memory-budget.ts';
+import { PauseDetector } from './pause-detector.ts';
 import { resumeCapture } from '../resume/resume-capture.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import { createCaptureMetrics } from '../metrics.ts';
@@ -157,7 +158,12 @@ function toolsOf(member: EtcdMember, clock: Clock = systemClock): SessionTools {
     logger: createLogger({ level: 'silent', name: 'test' }),
     metrics: createCaptureMetrics(createMetrics('test')),
   };
-  const memory = { compareRaftIndex: () => 'unknown', rememberRaftIndex() {}, forgetRaftIndexes() {} };
+  const memory = {
+    compareRaftIndex: () => 'unknown',
+    rememberRaftIndex() {},
+    forgetRaftIndexes() {},
+    pauses: new PauseDetector(),
+  };
   return {
     member,
     telemetry,

@@ -14,6 +14,7 @@ import { FrameGatherer, type FrameLimits } from './frame-gatherer.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 import { OverlapCheck } from './overlap-check.ts';
+import type { PauseDetector } from './pause-detector.ts';
 import { RevisionAssembler } from './revision-assembler.ts';
 import { WatchMemory } from './watch-memory.ts';
 
@@ -33,6 +34,7 @@ export interface CaptureWatchOptions {
   leases: LeaseTracker;
   now: () => number;
   onPressure: (paused: boolean) => void;
+  pauses?: PauseDetector;
   signal: AbortSignal;
 }
 
@@ -92,6 +94,7 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.gatherer = new FrameGatherer({
       ...limits,
       now,
+      onFirst: (revision) => options.pauses?.receiving(revision, now()) ?? 0,
       onPressure: (pause) => {
         if (pause) this.#watch.pause();
         else this.#watch.resume();
@@ -133,6 +136,12 @@ export class CaptureWatch implements WatchSink, Disposable {
   /** True while the next response cannot be read, because other clusters use the memory that it needs. */
   get awaitsMemory(): boolean {
     return this.#buffers.isQueued;
+  }
+
+  /** True if etcd may have changes that this watch has not delivered, although the connection works. */
+  get isHeldUp(): boolean {
+    const isBehind = this.headRevision > this.assembler.lastCompleted || this.gatherer.hasPartialRevision;
+    return isBehind || this.gatherer.isPaused || this.awaitsMemory || this.#end !== undefined;
   }
 
   /**

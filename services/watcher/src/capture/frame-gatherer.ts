@@ -1,6 +1,9 @@
 import { freeBuffer, RevisionDigest, RowBlock, RowBlockBuilder, type ByteSlice, type Revision } from '@etcd-ops/core';
 import type { RevisionTarget } from './revision-assembler.ts';
 
+/** A frame has one timestamp, so it takes no more revisions once it is this old. That happens only while NATS does not answer. */
+const FRAME_MS_MAX = 1_000;
+
 /** A batch of complete revisions that is published as one NATS message. */
 export interface Frame {
   first: Revision;
@@ -9,6 +12,8 @@ export interface Frame {
   rowBlock: Buffer;
   /** The time at which the watch delivered the revision `last`, in milliseconds since the epoch. */
   observedMs: number;
+  /** The last time at which etcd is known not to have had the revision `first`, or 0. */
+  currentMs: number;
   /** The time at which the first revision of this batch was complete, as given by `performance.now()`. */
   gatheredAtMs: number;
   /** The RevisionDigest of the changes in the revision `last`. */
@@ -23,6 +28,13 @@ export interface FrameLimits {
   gatheredBytesMax: number;
 }
 
+interface GathererOptions extends FrameLimits {
+  now: () => number;
+  onPressure: (pause: boolean) => void;
+  /** Returns the `currentMs` of a frame that begins with this revision. */
+  onFirst?: (revision: Revision) => number;
+}
+
 /**
  * Buffers complete revisions while the previous NATS message is waiting for its acknowledgement. When no message is in flight, even a
  * single row is sent immediately. Under load, changes are sent in batches of hundreds of kilobytes.
@@ -31,6 +43,7 @@ export class FrameGatherer implements RevisionTarget {
   readonly #limits: FrameLimits;
   readonly #now: () => number;
   readonly #onPressure: (pause: boolean) => void;
+  readonly #onFirst: GathererOptions['onFirst'];
   readonly #closedFrames: Frame[] = [];
   readonly #builder = new RowBlockBuilder();
   /** The first and last complete revision in the frame that is being built, or 0 if it has none. */
@@ -41,6 +54,9 @@ export class FrameGatherer implements RevisionTarget {
   /** The index of the first buffered change of the revision that is still incomplete, or -1 if no revision is incomplete. */
   #incompleteFromRow = -1;
   #observedMs = 0;
+  #currentMs = 0;
+  #openedMs = 0;
+  #isBatchStart = true;
   #discardedObservedMs: number | undefined;
   #gatheredAtMs = 0;
   #closedBytes = 0;
@@ -49,10 +65,11 @@ export class FrameGatherer implements RevisionTarget {
   #paused = false;
   #wake: (() => void) | undefined;
 
-  constructor(options: FrameLimits & { now: () => number; onPressure: (pause: boolean) => void }) {
+  constructor(options: GathererOptions) {
     this.#limits = options;
     this.#now = options.now;
     this.#onPressure = options.onPressure;
+    this.#onFirst = options.onFirst;
   }
 
   /** The size of the changes that are buffered in memory. */
@@ -63,6 +80,10 @@ export class FrameGatherer implements RevisionTarget {
   /** The size of all changes that NATS has not acknowledged, including those in the message in flight. */
   get unpublishedBytes(): number {
     return this.#takenBytes + this.#closedBytes + (this.#builder.rowCount > 0 ? this.#builder.byteLength : 0);
+  }
+
+  get isPaused(): boolean {
+    return this.#paused;
   }
 
   get hasPartialRevision(): boolean {
@@ -85,7 +106,12 @@ export class FrameGatherer implements RevisionTarget {
   }
 
   row(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void {
-    if (this.#incompleteFromRow < 0) this.#incompleteFromRow = this.#builder.rowCount;
+    if (this.#incompleteFromRow < 0) {
+      const isOld = this.#isBatchStart && this.#last !== 0 && this.#now() - this.#openedMs > FRAME_MS_MAX;
+      if (isOld) this.#closeFrame();
+      this.#incompleteFromRow = this.#builder.rowCount;
+    }
+    this.#isBatchStart = false;
     this.#builder.appendSlice(main, sub, tombstone, value);
   }
 
@@ -93,6 +119,8 @@ export class FrameGatherer implements RevisionTarget {
   completed(main: Revision): void {
     if (this.#first === 0) {
       this.#first = main;
+      this.#currentMs = this.#onFirst?.(main) ?? 0;
+      this.#openedMs = this.#now();
       this.#gatheredAtMs = performance.now();
     }
     this.#last = main;
@@ -116,6 +144,7 @@ export class FrameGatherer implements RevisionTarget {
 
   /** Marks the end of a watch response, after which complete revisions may be sent. */
   endBatch(): void {
+    this.#isBatchStart = true;
     if (this.#last !== 0) this.#observedMs = this.#now();
     // Never pause while the buffer has only part of one revision, because nothing can be sent until the rest of it arrives.
     if (!this.#paused && this.readable && this.gatheredBytes > this.#limits.gatheredBytesMax) this.#setPaused(true);
@@ -183,6 +212,7 @@ export class FrameGatherer implements RevisionTarget {
       rowCount: block.rowCount,
       rowBlock,
       observedMs: this.#observedMs,
+      currentMs: this.#currentMs,
       gatheredAtMs: this.#gatheredAtMs,
       digestRows: digest.rowCount,
       digest: digest.hex(),

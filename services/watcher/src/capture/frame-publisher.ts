@@ -50,6 +50,8 @@ export interface PublisherOptions {
   busyLingerMs: number;
   /** True for etcd versions that can lose delete events when a watch reads past revisions. Each such batch is then checked. */
   guardBacklogs: boolean;
+  /** True if this process runs only for one backup. */
+  isOneOff?: boolean | undefined;
   clock: Clock;
   /** Aborted when this process will not reconnect to etcd. The publisher then waits for pending lease TTLs after the watch ends. */
   stopping?: AbortSignal;
@@ -186,7 +188,7 @@ export class FramePublisher {
   }
 
   async #publish(frame: Frame, leases: LeaseRecord[], watch: CaptureWatch): Promise<void> {
-    const { writer, telemetry, trigger, admit, requireSpace } = this.#options;
+    const { writer, telemetry, trigger, admit, requireSpace, isOneOff } = this.#options;
     if (!this.#isAdmitted) await admit?.();
     this.#isAdmitted = true;
     const { timeline, clusterId } = this.#point;
@@ -196,7 +198,8 @@ export class FramePublisher {
     // This is the revision up to which no lease TTL is outstanding.
     const leasesAskedTo = this.#options.leases.askedTo(last);
     if (requireSpace !== undefined) await requireSpace(rowBytes);
-    const frameMetadata = { leases, leasesAskedTo, observedMs, digest, digestRows };
+    const capture = { currentMs: frame.currentMs, ...(isOneOff && { isOneOff }) };
+    const frameMetadata = { leases, leasesAskedTo, observedMs, capture, digest, digestRows };
     const stored = writer.publish(
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...frameMetadata },
       { signal: this.#publishSignal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
@@ -240,6 +243,7 @@ export class FramePublisher {
       rowCount: 0,
       rowBlock,
       observedMs: this.#options.clock.now(),
+      currentMs: 0,
       gatheredAtMs: performance.now(),
       digest,
       digestRows,

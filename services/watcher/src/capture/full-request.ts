@@ -3,6 +3,7 @@ import { describeError, type Revision } from '@etcd-ops/core';
 import { retry, type Clock } from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
 import type { CaptureTelemetry } from '../metrics.ts';
+import type { PauseDetector } from './pause-detector.ts';
 
 export interface FullRequestOptions {
   bus: Bus;
@@ -10,12 +11,19 @@ export interface FullRequestOptions {
   telemetry: CaptureTelemetry;
   /** The last captured revision. It is set if the full snapshot is needed to catch up with etcd. */
   after?: Revision;
+  pause?: FullTask['pause'];
   clock: Clock;
   /** The retry interval while another full snapshot is queued or running. */
   delayMs: number;
   /** Called before each retry. It returns true if a suitable full snapshot already exists. */
   isStored?: () => Promise<boolean>;
   signal: AbortSignal;
+}
+
+/** Describes the pause that began after the last captured revision, for the full snapshot that ends it. */
+export function pauseAfter(after: Revision, pauses: PauseDetector, clock: Clock): NonNullable<FullTask['pause']> {
+  const fromMs = pauses.currentBefore(after + 1, clock.now());
+  return { after, ...(fromMs > 0 && { from: new Date(fromMs).toISOString() }) };
 }
 
 /**
@@ -26,7 +34,7 @@ export interface FullRequestOptions {
  * @throws EtcdOpsError CANCELLED
  */
 export async function requestFull(options: FullRequestOptions): Promise<string | undefined> {
-  const { bus, cause, telemetry, after, clock, delayMs, signal } = options;
+  const { bus, cause, telemetry, after, pause, clock, delayMs, signal } = options;
   const { cluster, logger } = telemetry;
   const id = randomUUID();
   const task: FullTask = {
@@ -37,6 +45,7 @@ export async function requestFull(options: FullRequestOptions): Promise<string |
     pool: 'any',
     cause,
     ...(after === undefined ? {} : { after }),
+    ...(pause && { pause }),
     createdAt: new Date(clock.now()).toISOString(),
   };
   let wasBusy = false;

@@ -12,9 +12,9 @@ const PERIOD_MS = 1_000;
 const BEHIND_SECONDS_MAX = 5;
 
 /**
- * Updates the lag metrics of a watch once a second, and runs the lease tracker's periodic work. It also cancels a watch that stays far
- * behind. etcd serves a lagging watch only in periodic batches, so that watch would never catch up. The watcher then reconnects and chooses
- * a faster way to catch up.
+ * Updates the lag metrics of a watch once a second, and runs the periodic work of the lease tracker and the pause detector. It also cancels
+ * a watch that stays far behind. etcd serves a lagging watch only in periodic batches, so that watch would never catch up. The watcher then
+ * reconnects and chooses a faster way to catch up.
  */
 export class WatchGauge {
   readonly #timer: NodeJS.Timeout;
@@ -55,8 +55,20 @@ export class WatchGauge {
       metrics.dropped.add(labels, watch.assembler.droppedCount - droppedReported);
       droppedReported = watch.assembler.droppedCount;
     };
+    let isAsking = false;
+    const askHead = async (): Promise<void> => {
+      isAsking = true;
+      const onHead = memory.pauses.asking(clock.now());
+      // The watch reports an outage of etcd itself.
+      const head = await watch.member.linearizableRead().catch(() => undefined);
+      if (head !== undefined) onHead(head.revision);
+      isAsking = false;
+    };
     this.#timer = setInterval(() => {
       this.#updateMetrics();
+      memory.pauses.published(publisher.point.revision, clock.now());
+      const state = { received: watch.assembler.lastCompleted, isHeldUp: watch.isHeldUp };
+      if (memory.pauses.check(state, clock.now()) && !isAsking) void askHead();
       behindSeconds = watch.headRevision - watch.assembler.lastCompleted > revisionsBehindMax ? behindSeconds + 1 : 0;
       if (behindSeconds === BEHIND_SECONDS_MAX) watch.giveUp('behind');
       void leases.listIfDue();

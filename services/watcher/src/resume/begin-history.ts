@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
+import { pauseAfter } from '../capture/full-request.ts';
 import type { NewHistory, OpenWatch, Tools } from './session-tools.ts';
 import { learnAnchor } from './settle-anchor.ts';
 
@@ -19,8 +20,11 @@ export async function beginHistory(
   const { member, settings, context, telemetry, writer, signal, memory } = tools;
   const { cause, timeline, after, compacted } = history;
   memory.forgetRaftIndexes();
+  const pause = cause === 'gap' && after !== undefined ? pauseAfter(after, memory.pauses, context.clock) : undefined;
   for (let tries = 0; tries < BEGIN_TRIES_MAX; tries++) {
+    const atMs = context.clock.now();
     const { revision, clusterId } = await member.linearizableRead();
+    memory.pauses.connected({ revision, atMs });
     const watch = tools.openWatch(revision, null);
     const learned = await learnAnchor(watch, { ...settings, clock: context.clock, signal });
     if (learned === 'compacted') continue;
@@ -40,7 +44,7 @@ export async function beginHistory(
     telemetry.metrics.starts.add({ cluster: telemetry.cluster, cause });
     const level = cause === 'first' ? 'info' : 'warn';
     telemetry.logger[level]('history-begun', { cause, timeline, revision, after, compacted });
-    tools.scheduleFull(cause);
+    tools.scheduleFull(cause, pause);
     return { watch, point: { timeline, clusterId, revision, digest, digestRows: watch.overlap.seen?.rowCount ?? 0 } };
   }
   throw new EtcdOpsError('ETCD_COMPACTED', {

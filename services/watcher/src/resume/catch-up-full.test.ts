@@ -2,6 +2,7 @@ import { lastDone, type Bus } from '@etcd-ops/bus';
 import { openStore, systemClock } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
+import { CaptureMemory } from '../capture/capture-memory.ts';
 import { catchUpByFull } from './catch-up-full.ts';
 
 type Arguments = Parameters<typeof catchUpByFull>;
@@ -29,6 +30,7 @@ test.for([
     spec: { name: 'prod', store: { provider: 'Local', bucket: dir.path }, timeouts: { snapshotMs: 60_000 } },
     telemetry: { cluster: 'prod', logger: { info: () => undefined } },
     settings: { fullRequestDelayMs: 1, catchUpGraceMs: 0, catchUpPollMs: 1 },
+    memory: new CaptureMemory(),
     signal: new AbortController().signal,
   } as unknown as Arguments[1];
   const point = { timeline: 1, revision: 5 } as Arguments[0];

@@ -9,7 +9,7 @@ import {
   type Inventory,
   type Revision,
 } from '@etcd-ops/core';
-import { requestFull } from '../capture/full-request.ts';
+import { pauseAfter, requestFull } from '../capture/full-request.ts';
 import type { CapturedPoint } from './resume-point.ts';
 import type { Tools } from './session-tools.ts';
 
@@ -39,7 +39,7 @@ function findSuitableFull(inventory: Inventory, point: CapturedPoint): CaughtUp 
  */
 export async function catchUpByFull(
   point: CapturedPoint,
-  tools: Tools<'context' | 'spec' | 'telemetry' | 'settings' | 'signal'>,
+  tools: Tools<'context' | 'spec' | 'telemetry' | 'settings' | 'memory' | 'signal'>,
   onWaiting: () => Promise<void>,
 ): Promise<CaughtUp | 'forked'> {
   const { context, spec, telemetry, settings, signal } = tools;
@@ -60,7 +60,8 @@ export async function catchUpByFull(
   // Check whether a suitable snapshot already exists. The task queue may be busy with a snapshot that this watcher requested during an
   // earlier connection to etcd.
   const isStored = async (): Promise<boolean> => (caughtUp = await findAfterNewTask()) !== undefined;
-  const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
+  const pause = pauseAfter(point.revision, tools.memory.pauses, context.clock);
+  const request = { bus: context.bus, cause: 'catch-up', after: point.revision, pause, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
   // Limit the wait, so that a busy task queue or an unreachable NATS cannot block the capture of this cluster for ever.
   // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This is the user's limit for a whole snapshot.

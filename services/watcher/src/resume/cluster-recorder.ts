@@ -5,8 +5,10 @@ import {
   membershipFields,
   monotonicMs,
   nextMembership,
+  readWriters,
   recordedCluster,
   type AuthState,
+  type ListedWriter,
   type RecordedCluster,
   type RecordedMember,
   type SeenRevision,
@@ -62,6 +64,8 @@ export class ClusterRecorder implements RecordContent {
   #hasCompared = false;
   /** True once the writer record of the previous daemon process has been loaded. */
   #hasLoaded = false;
+  /** That record, which this process overwrites. */
+  #previous: WriterRecord | undefined;
   /** The monotonic time before which `noteStalled` writes no record. */
   #nextStalledWriteMs = -Infinity;
 
@@ -92,6 +96,20 @@ export class ClusterRecorder implements RecordContent {
     const store = await context.openStore(spec.store).catch(() => undefined);
     const stored = store && (await tryReadRecordedCluster(store, spec.name));
     return (this.#recordedMembers ??= stored);
+  }
+
+  /** Returns the times at which, by the writer records, etcd still had this revision. It never throws. */
+  async timesAt(
+    { timeline, revision }: { timeline: number; revision: number },
+    listed: readonly ListedWriter[],
+    signal: AbortSignal,
+  ): Promise<number[]> {
+    const { context, spec } = this.#options;
+    const read = async () => await readWriters(await context.openStore(spec.store), spec.name, listed, { signal });
+    const stored = await read().catch(() => []);
+    return [...stored.map(({ record }) => record), this.#previous].flatMap((record) =>
+      record?.timeline === timeline && record.headRevision === revision ? Date.parse(record.seenAt) : [],
+    );
   }
 
   /** Records the revision that etcd has just reported. */
@@ -208,6 +226,7 @@ export class ClusterRecorder implements RecordContent {
   #continuePrevious(record: WriterRecord | undefined): void {
     // A record in the state `claims` is from a process that had not begun to write.
     if (record === undefined || record.state === 'claims') return;
+    this.#previous ??= record;
     const isFromThisHost = record.renewal === undefined || record.host === hostname();
     this.#head.inherit(record, isFromThisHost);
     if (record.state === 'ended' && (this.seen === undefined || !isFromThisHost)) return;

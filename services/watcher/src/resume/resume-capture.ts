@@ -11,8 +11,8 @@ import { settleAnchor } from './settle-anchor.ts';
 const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 
 type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
-type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'signal' | 'onWaiting'>;
-type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'openWatch' | 'repositoryLease'>;
+type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'memory' | 'signal' | 'onWaiting'>;
+type ResumeTools = CatchUpTools & Tools<'budget' | 'takeHead' | 'openWatch' | 'repositoryLease'>;
 
 /**
  * Opens the watch at the last captured revision. If capture is very far behind, it first catches up from a full snapshot.

@@ -45,7 +45,7 @@ export interface SessionTools {
   /**
    * Requests a full snapshot in the background. It retries until the request is accepted, or until this attempt to watch the cluster ends.
    */
-  scheduleFull: (cause: FullTask['cause']) => void;
+  scheduleFull: (cause: FullTask['cause'], pause?: FullTask['pause']) => void;
   /** Reports what the capture of this cluster is waiting for, as one line of text for display. */
   onWaiting: (what: string) => void;
   signal: AbortSignal;

@@ -23,11 +23,12 @@ export class BackgroundWork {
     this.#options = options;
   }
 
-  scheduleFull(cause: FullTask['cause']): void {
+  scheduleFull(cause: FullTask['cause'], pause?: FullTask['pause']): void {
     const { context, telemetry, settings } = this.#options;
     const request = requestFull({
       bus: context.bus,
       cause,
+      pause,
       telemetry,
       clock: context.clock,
       delayMs: settings.fullRequestDelayMs,

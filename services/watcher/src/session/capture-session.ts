@@ -1,4 +1,4 @@
-import { EventWriter, type ClusterSpec, type FullTask } from '@etcd-ops/bus';
+import { EventWriter, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, monotonicMs, storedQuota, type EtcdOpsError } from '@etcd-ops/core';
 import {
   findCompactRevision,
@@ -84,7 +84,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
     head = undefined;
     return taken;
   };
-  const scheduleFull = (cause: FullTask['cause']): void => background.scheduleFull(cause);
+  const scheduleFull: SessionTools['scheduleFull'] = (cause, pause) => background.scheduleFull(cause, pause);
   const tools: SessionTools = { ...options, takeHead, leases, writer, openWatch, scheduleFull };
   try {
     const seen = {
@@ -148,6 +148,15 @@ async function planResume(
   memory.hintRevisionBytes(revisionBytes);
   if (resume === undefined) return { cause: 'first', timeline: 1 };
   background.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
+  // Revisions have been missed, and this process does not know since when.
+  if (
+    seen.headRevision > resume.revision &&
+    memory.pauses.currentBefore(resume.revision + 1, context.clock.now()) === 0
+  ) {
+    for (const atMs of await tools.recorder.timesAt(resume, writers, tools.signal)) {
+      memory.pauses.note({ revision: resume.revision, atMs });
+    }
+  }
   const next = await resumeCapture(resume, tools);
   if (storeFailure !== undefined) return continueWithoutStore(next, storeFailure, tools, background);
   // There is no need to check for a missing full snapshot if a new history begins, or if capture has caught up from a snapshot. Both cases
@@ -210,6 +219,7 @@ async function publishUntilWatchEnds(
       guardBacklogs,
       leaseRecordsPerFrameMax,
       lingerMs,
+      isOneOff: settings.isOneOff,
       busyLingerMs: busyLingerOf(lingerMs),
       clock,
       stopping: tools.signal,
@@ -281,6 +291,7 @@ function createWatch(
             limits: { segmentRevisions, segmentsMax: segments.segmentsMax, bytesMax, tailRevisions: segmentRevisions },
           },
         }),
+    pauses: memory.pauses,
     stalledMsMax: settings.stalledMsMax,
     leases,
     now: () => context.clock.now(),

@@ -169,12 +169,20 @@ export class ClusterCapture {
       statusEveryMs: settings.authPollMs,
       pace: authPace,
       askStatus: async () => {
+        const onStatuses = this.#askingStatus();
         await using loan = await context.etcd.borrow(spec, { signal: background });
-        return await loan.cluster.anyStatus({ signal: background, timeoutMs: STATUS_TIMEOUT_MS });
+        const status = await loan.cluster.anyStatus({ signal: background, timeoutMs: STATUS_TIMEOUT_MS });
+        onStatuses([status]);
+        return status;
       },
       readMembers: () =>
         pollPace.turn(background).then(
-          () => health.read(),
+          async () => {
+            const onStatuses = this.#askingStatus();
+            const reading = await health.read();
+            onStatuses(reading.statuses);
+            return reading;
+          },
           () => ({ statuses: [], pauseMs: 0 }),
         ),
       onStatus: (status) => this.#confirmHead(status),
@@ -301,9 +309,11 @@ export class ClusterCapture {
     try {
       await this.#chooseEndpoints(signal);
       await using loan = await context.etcd.borrow(spec, { signal });
+      const askedMs = context.clock.now();
       const { member, head } = await loan.cluster
         .chooseForWatch({ signal, among: this.#preferredEndpoints })
         .catch(explainNewClusterId);
+      this.#memory.pauses.connected({ revision: head.revision, atMs: askedMs });
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
       // The writer record in the store must show that etcd responds, even while capture is waiting for free disk space.
@@ -364,6 +374,15 @@ export class ClusterCapture {
     }
   }
 
+  /** Returns a function that passes the answers to a status request to the pause detector. A member without a leader may be outdated. */
+  #askingStatus(): (statuses: readonly MemberStatus[]) => void {
+    const onHead = this.#memory.pauses.asking(this.#options.context.clock.now());
+    return (statuses) => {
+      const revisions = statuses.filter(({ leaderId }) => leaderId !== 0n).map(({ revision }) => revision);
+      if (revisions.length > 0) onHead(Math.max(...revisions));
+    };
+  }
+
   /** Postpones the next query of etcd's revision if a status shows that the member has a leader and that everything is captured. */
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.revision;
@@ -380,7 +399,9 @@ export class ClusterCapture {
     const poll = async (): Promise<void> => {
       this.#idleHeadTimer = undefined;
       await this.#options.pollPace.turn(ended.signal);
+      const onHead = this.#memory.pauses.asking(this.#options.context.clock.now());
       const { revision } = await member.linearizableRead();
+      onHead(revision);
       this.#options.recorder.noteSeen(revision);
       this.#memory.headRevision = revision;
       this.#memory.lag.noteHead(revision, monotonicMs(this.#options.context.clock));

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { revisionSchema, taskBaseShape } from './task-base.ts';
+import { isoTimeSchema, revisionSchema, taskBaseShape } from './task-base.ts';
 
 /** Takes a full snapshot. */
 export const fullTaskSchema = z.object({
@@ -11,6 +11,11 @@ export const fullTaskSchema = z.object({
    * revision are extracted from the snapshot and uploaded as deltas, unless etcd has already compacted beyond this revision.
    */
   after: revisionSchema.exactOptional(),
+  /**
+   * Set if the snapshot ends a pause of the capture. The pause began `after` this revision. `from` is the last time at which etcd is known
+   * to have had no later revision.
+   */
+  pause: z.object({ after: revisionSchema, from: isoTimeSchema.exactOptional() }).exactOptional(),
   /**
    * Set if the full snapshot is taken only so that a restore needs fewer deltas. The snapshot is then marked as `interim` in its manifest.
    */

@@ -1,6 +1,6 @@
 /**
- * Recognises a pause of the capture from timestamps alone. A change is timestamped when it is received, so the catch-up after a pause gives
- * many old revisions a late timestamp. The backups do not record pauses, and a merged delta keeps only the epoch of its first part.
+ * Recognises a pause of the capture from timestamps alone, in backups without records of pauses: imports, and those up to version 0.11. A
+ * change is timestamped when it is received, so the catch-up after a pause gives many old revisions a late timestamp.
  *
  * A burst of writes after a quiet period looks like a catch-up. A single write in a pause looks like a write in a quiet cluster.
  * A requested time at which the daemon was already catching up may not be recognised as part of a pause either.

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
-import type { ObservedTime } from '../../formats/delta/delta-format.ts';
+import { capturedTimes, type CapturedTime } from '../../formats/delta/pause-records.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { openStoredDelta } from '../delta-source.ts';
@@ -19,6 +19,7 @@ import {
 import { describeTimeBehindEnd } from './time-behind-end.ts';
 import {
   deltaAroundTime,
+  deltaBeforePause,
   deltaOfCatchUp,
   describeResolved,
   resolveTimeByPoints,
@@ -48,7 +49,7 @@ export async function resolveTime(
   options: ResolveTimeOptions = {},
 ): Promise<ResolvedTime> {
   const timelines = timelinesFor(without(inventory, options.exclude ?? new Set()), options.timeline);
-  const seen = new Map<number, readonly ObservedTime[]>();
+  const seen = new Map<number, readonly CapturedTime[]>();
   // `readTimes` adds the deltas that cannot be decrypted.
   const locked: string[] = [];
   for (const timeline of timelinesAt(timelines, timeMs)) {
@@ -145,29 +146,34 @@ const UNREADABLE_DELTA_CODES: readonly ErrorCode[] = [
 /** Limits the requests for one time. The rest of a longer catch-up is judged by the names of its deltas. */
 const CATCH_UP_DELTAS_MAX = 32;
 
-/** Reads the timestamps of the delta that spans `timeMs`, and of the deltas of a catch-up that follows it. */
+/** Reads the timestamps of the delta that spans `timeMs`, and of the deltas on both sides of a pause at that time. */
 async function readTimes(
   store: ObjectStore,
   timeline: TimelineInventory,
   timeMs: number,
   options: ResolveTimeOptions & { locked: string[] },
-): Promise<readonly ObservedTime[]> {
+): Promise<readonly CapturedTime[]> {
   const delta = deltaAroundTime(timeline, timeMs);
   let times = delta === undefined ? [] : await loadTimes(store, delta, options);
-  for (let count = 0; count < CATCH_UP_DELTAS_MAX; count++) {
-    const next = deltaOfCatchUp(timeline, times, timeMs);
-    if (next === undefined) break;
-    // These timestamps only refine a warning, so a delta that the restore does not need must not make it fail.
-    const read = await loadTimes(store, next, { ...options, locked: [] }).catch((error: unknown) => {
+  // These timestamps only refine the bounds of a pause, so a delta that the restore does not need must not make it fail.
+  const loadMore = (other: DeltaEntry): Promise<readonly CapturedTime[]> =>
+    loadTimes(store, other, { ...options, locked: [] }).catch((error: unknown) => {
       if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
       return [];
     });
+  for (let count = 0; count < CATCH_UP_DELTAS_MAX; count++) {
+    const next = deltaOfCatchUp(timeline, times, timeMs);
+    if (next === undefined) break;
+    const read = await loadMore(next);
     const readTo = times.at(-1)!.revision;
     const added = read.filter(({ revision }) => revision > readTo);
     if (added.length === 0) break;
     times = times.concat(added);
   }
-  return times;
+  const before = deltaBeforePause(timeline, times, timeMs);
+  if (before === undefined) return times;
+  const readFrom = times[0]?.revision ?? Infinity;
+  return (await loadMore(before)).filter(({ revision }) => revision < readFrom).concat(times);
 }
 
 /** Returns a delta's timestamps, or none if it is unreadable. A delta whose decryption key is missing is added to `locked`. */
@@ -175,10 +181,10 @@ async function loadTimes(
   store: ObjectStore,
   delta: DeltaEntry,
   { identities, signal, locked }: ResolveTimeOptions & { locked: string[] },
-): Promise<readonly ObservedTime[]> {
+): Promise<readonly CapturedTime[]> {
   try {
     const reader = await openStoredDelta(store, delta, { identities, signal });
-    return await reader.times();
+    return capturedTimes(...(await Promise.all([reader.times(), reader.leases()])));
   } catch (error) {
     if (!isEtcdOpsError(error) || !UNREADABLE_DELTA_CODES.includes(error.code)) throw error;
     if (error.code === 'IDENTITY_MISSING') locked.push(delta.key);

@@ -1,11 +1,12 @@
 import type { EtcdOpsError } from '../../base/errors.ts';
-import type { ObservedTime } from '../../formats/delta/delta-format.ts';
+import type { CapturedTime } from '../../formats/delta/pause-records.ts';
 import { findCatchUp, type CatchUpSearch } from './catch-up.ts';
 import { holesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import { isOfCluster } from '../full-of-cluster.ts';
 import { reachedMsOf } from '../full-times.ts';
 import type { DeltaEntry, TimelineInventory } from '../inventory.ts';
 import { describeGap, timeNotRestorable } from './not-restorable.ts';
+import { catchUpOf, recordedState } from './recorded-pause.ts';
 import { Warning } from '../../base/warnings.ts';
 
 /** A revision, and a time by which the cluster had certainly reached it. */
@@ -34,6 +35,8 @@ export interface ResolvedTime {
    * `isCatchUp` means that the revisions do have timestamps, but seem to have got them after a pause of the capture.
    */
   uncertainTo?: { revision: number; timeMs: number; isCatchUp?: true };
+  /** Set if the requested `timeMs` lies in a recorded pause with writes. `after` is the last revision of the catch-up. */
+  pause?: { timeMs: number; fromMs: number; toMs: number; after: number };
   /** A newer timeline that was skipped. It had begun by the requested time, but none of its revisions is known to have existed by then. */
   fellBackFrom?: number;
   /** Encrypted deltas that may contain more precise times, but that none of the given identities can decrypt. */
@@ -41,7 +44,7 @@ export interface ResolvedTime {
 }
 
 /** The observation times that were read from inside deltas, by the number of their timeline. */
-export type SeenTimes = ReadonlyMap<number, readonly ObservedTime[]>;
+export type SeenTimes = ReadonlyMap<number, readonly CapturedTime[]>;
 
 /**
  * Finds the revision to restore for a wall-clock time. etcd keeps no timestamps, so the result rests on the times that the backup recorded.
@@ -57,8 +60,7 @@ export function resolveTimeByPoints(
   // The newest timeline that was tried without a result.
   let skipped: number | undefined;
   for (const timeline of timelinesAt(timelines, timeMs)) {
-    const points = timePoints(timeline, seen.get(timeline.timeline) ?? []);
-    const resolved = resolveInTimeline(timeline, timelines, points, timeMs);
+    const resolved = resolveInTimeline(timeline, timelines, seen.get(timeline.timeline) ?? [], timeMs);
     if (resolved !== undefined) return skipped === undefined ? resolved : { ...resolved, fellBackFrom: skipped };
     skipped ??= timeline.timeline;
   }
@@ -95,7 +97,7 @@ export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): De
  */
 export function deltaOfCatchUp(
   timeline: TimelineInventory,
-  seen: readonly ObservedTime[],
+  seen: readonly CapturedTime[],
   timeMs: number,
 ): DeltaEntry | undefined {
   const points = timePoints(timeline, seen);
@@ -103,8 +105,29 @@ export function deltaOfCatchUp(
   const readTo = seen.at(-1)?.revision;
   // Without timestamps from the delta at that time, a catch-up cannot be recognised.
   if (previous === undefined || readTo === undefined) return undefined;
+  const later = seen.filter(({ revision }) => revision > previous.revision);
+  if (later[0]?.capturedBy !== undefined) {
+    return catchUpOf(later).length === later.length ? nextDelta(timeline, readTo, readTo + 1) : undefined;
+  }
   const { examinedTo } = catchUpAfter(timeline, points, previous, timeMs);
   return examinedTo > readTo ? nextDelta(timeline, readTo, examinedTo) : undefined;
+}
+
+/**
+ * Returns the delta that ends with the state before a pause, if `seen` lacks it. It shows who captured that state, and when the pause began
+ * if its record does not.
+ */
+export function deltaBeforePause(
+  timeline: TimelineInventory,
+  seen: readonly CapturedTime[],
+  timeMs: number,
+): DeltaEntry | undefined {
+  const revision = timePoints(timeline, seen).findLast((point) => point.timeMs <= timeMs)?.revision;
+  const [first] = seen;
+  if (revision === undefined || (first !== undefined && first.revision <= revision)) return undefined;
+  const manifest = timeline.fulls.find((full) => full.revision > revision)?.manifest;
+  const isNeeded = manifest?.oneOff || manifest?.pause || first?.capturedBy === 'one-off' || first?.pausedMs === 0;
+  return isNeeded ? nextDelta(timeline, revision - 1, revision) : undefined;
 }
 
 /** Returns the first delta that has revisions in (after, upTo]. */
@@ -126,6 +149,13 @@ export function describeResolved(resolved: ResolvedTime): Warning[] {
   for (const key of resolved.undecryptedDeltas ?? []) {
     warnings.push(new Warning('timesEncrypted', { key }));
   }
+  if (resolved.pause !== undefined) {
+    const { timeMs, fromMs, toMs, after } = resolved.pause;
+    const times = { time: iso(timeMs), from: iso(fromMs), to: iso(toMs) };
+    warnings.push(
+      new Warning('timeInPause', { ...times, timeline: resolved.timeline, before: resolved.revision, after }),
+    );
+  }
   if (resolved.uncertainTo !== undefined) {
     const { revision, timeMs, isCatchUp } = resolved.uncertainTo;
     warnings.push(
@@ -146,9 +176,10 @@ export function describeResolved(resolved: ResolvedTime): Warning[] {
 function resolveInTimeline(
   timeline: TimelineInventory,
   all: readonly TimelineInventory[],
-  points: readonly TimePoint[],
+  seen: readonly CapturedTime[],
   timeMs: number,
 ): ResolvedTime | undefined {
+  const points = timePoints(timeline, seen);
   const ranges = rangesOf(timeline);
   const next = points.find((point) => point.timeMs > timeMs);
   const found = points.findLast((point) => point.timeMs <= timeMs && isRestorable(ranges, point.revision));
@@ -156,9 +187,18 @@ function resolveInTimeline(
   const gap = holesOf(timeline, ranges).find(
     ({ after }) => after >= found.revision && after < (next?.revision ?? Infinity),
   );
-  if (gap !== undefined) throw insideGap(gap, found, timeMs, all);
   const resolved = { timeline: timeline.timeline, revision: found.revision, observedMs: found.timeMs };
+  // The records say nothing about revisions that were captured by that time, but cannot be restored.
+  const isLastKnown = found === points.findLast((point) => point.timeMs <= timeMs);
+  const recorded = isLastKnown && next !== undefined ? recordedState(timeline, seen, { timeMs, found }) : undefined;
+  if (recorded?.kind === 'known') return resolved;
+  if (recorded?.kind === 'between') return { ...resolved, uncertainTo: recorded.end };
+  if (gap !== undefined) throw insideGap(gap, found, timeMs, all);
   if (next === undefined) return resolved;
+  if (recorded !== undefined) {
+    const { fromMs, end } = recorded;
+    return { ...resolved, pause: { timeMs, fromMs, toMs: end.timeMs, after: end.revision } };
+  }
   // If `next` is a timestamp from inside a delta, the result is exact unless a catch-up follows. Otherwise, the revisions up to `next` have
   // no times of their own, and any of them may have existed at `timeMs`.
   const hasExactNext = next.kind === 'seen';
@@ -208,7 +248,7 @@ function isRestorable(ranges: readonly RestorableRange[], revision: number): boo
  * recorded times can decrease, because daemons on different hosts have different clocks. After the adjustment, a revision counts as reached
  * by a time T only if all earlier revisions were reached by T too.
  */
-function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]): TimePoint[] {
+function timePoints(timeline: TimelineInventory, seen: readonly CapturedTime[]): TimePoint[] {
   const points: TimePoint[] = [
     ...seen.map(({ revision, observedMs }) => ({ revision, timeMs: observedMs, kind: 'seen' as const })),
     ...timeline.deltas

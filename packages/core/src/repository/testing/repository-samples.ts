@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Codec } from '../../formats/codec/codec.ts';
 import { blockOf, sampleRows } from '../../formats/delta/testing/delta-samples.ts';
+import { PauseRecords, type Capture } from '../../formats/delta/pause-records.ts';
 import { DeltaEncoder } from '../../formats/delta/delta-encoder.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { encodeManifest, type FullManifest } from '../full-manifest.ts';
@@ -110,11 +111,11 @@ export async function putFull(store: ObjectStore, full: SampleFull): Promise<Ful
   return entry;
 }
 
-/** Stores a real delta; `times` are (revision, ms) pairs, or one at its end. */
+/** Stores a real delta; `times` are (revision, ms) pairs, or one at its end. A third value is recorded as the way of their capture. */
 export async function putDelta(
   store: ObjectStore,
   delta: SampleDeltaName,
-  times?: readonly [number, number][],
+  times?: readonly (readonly [number, number, Capture?])[],
 ): Promise<DeltaEntry> {
   const entry = deltaEntry(delta);
   const encoder = new DeltaEncoder({
@@ -123,9 +124,14 @@ export async function putDelta(
     epoch: '0'.repeat(32),
   });
   encoder.addRows(blockOf(sampleRows(entry.first, entry.last)));
-  for (const [revision, observedMs] of times ?? [[entry.last, entry.lastObservedMs]]) {
+  const pauses = new PauseRecords();
+  let { first } = entry;
+  for (const [revision, observedMs, capture] of times ?? [[entry.last, entry.lastObservedMs]]) {
     encoder.addTime(revision, observedMs);
+    if (capture !== undefined) pauses.add(first, { revision, observedMs }, capture);
+    first = revision + 1;
   }
+  encoder.addLeases(pauses.take());
   const { bytes } = encoder.finish();
   await store.put(entry.key, bytes);
   return { ...entry, bytes: bytes.length };
