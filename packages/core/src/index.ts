@@ -257,6 +257,7 @@ export {
   sentWarningsOn,
   Warning,
   warningsAtStage,
+  whyStateIsUnknown,
   type RestoreStage,
   type SentWarnings,
   type SeenRevision,

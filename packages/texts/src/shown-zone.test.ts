@@ -33,6 +33,6 @@ test('tables, failures and warnings follow the zone of the process, in both lang
   const error = new EtcdOpsError('TIME_NOT_RESTORABLE', { message: `No state of ${TIME}`, facts: { time: TIME } });
   for (const language of ['en', 'zh'] as const) {
     expect(describeFailure(error, language).message).toContain('T01:00:00+05:30');
-    expect(warningTexts(new Warning('timeInFuture', { time: TIME }))[language]).toContain('T01:00:00+05:30');
+    expect(warningTexts(new Warning('usersChangedLater', { time: TIME }))[language]).toContain('T01:00:00+05:30');
   }
 });

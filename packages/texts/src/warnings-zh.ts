@@ -15,6 +15,18 @@ function laterBackups({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningF
   return `缺少 revision ${plainRangeZh(gapFirst, gapLast)}，其后的增量备份已到 ${capturedTo}`;
 }
 
+export function whyStateIsUnknownZh(facts: WarningFacts<'timeInPause'> | WarningFacts<'timeAfterBackups'>): string {
+  const start = `${facts.time} 时的状态未知：`;
+  if ('after' in facts) {
+    return `${start}捕获在 ${facts.from} 至 ${facts.to} 之间中断，其间 etcd 从 revision ${facts.before} 变为 ${facts.after}`;
+  }
+  const { before, reached, stopped } = facts;
+  if (stopped !== undefined) {
+    return `${start}备份止于 revision ${before}，而 ${stopped.host} 上的守护进程于 ${stopped.at} 被停止，当时 etcd 仍在运行`;
+  }
+  return `${start}备份止于 revision ${before}，而 etcd 此后${reached === undefined ? '还有变更' : `已到达 revision ${reached}`}`;
+}
+
 const unpackAdvice = (unpack: string[] | undefined, say: Surface): string =>
   unpack === undefined
     ? '这些备份中没有当时的主机文件，请使用你自己保存的配置。'
@@ -114,8 +126,6 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `${facts.heard.host} 上的守护进程最后一次活动是在 ${facts.heard.at}，${backupsEnd(facts)}。之后若有变更，它们可能仍在等待上传，也可能只存在于 etcd 自己的数据中。${adviceOnUnstored(facts, say)}`,
   writerWithoutEtcd: (facts) =>
     `${facts.heard.host} 上的守护进程最后一次收到 etcd 的响应是在 ${facts.heard.at}，早于它自己的重启；${backupsEnd(facts)}。若 etcd 在该守护进程停止期间接受过写入，这些写入只存在于 etcd 自己的数据中。`,
-  timeInFuture: ({ time }) =>
-    `【该时间在未来】${time} 尚未到来，因此该状态含有最新的变更，包括你想撤销的那些。请检查日期与时区。`,
   clocksDiffer: ({ host, aheadSeconds }) =>
     `【时间可能不准】变更的时间由 ${host} 记录，而它的时钟比存储${aheadSeconds > 0 ? '快' : '慢'} ${Math.abs(aheadSeconds)} 秒。若存储的时钟准确，该状态就比所给的时间${aheadSeconds > 0 ? '早' : '晚'}这么多。请查看变更，并改用 --revision。`,
   afterDeletion: ({ time, timeline, revision }, say) =>
@@ -151,10 +161,13 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     const ofTimeline = timeline === undefined ? '' : ` --timeline ${timeline}`;
     return `【该状态可能早于所请求的时间】revision ${first} 至 ${last} 的确切时间未知，只知道在 ${from} 与 ${to} 之间。${cause}所选的是它们全部写入之前的状态。若要选择其中之一，请用 ${history} 查找，再用该 revision 代替时间。--revision ${last}${ofTimeline} 包含全部这些变更。`;
   },
-  timeInPause: ({ time, from, to, timeline, before, after }, say) => {
+  timeInPause: (facts, say) => {
+    const { from, timeline, before, after } = facts;
     const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
-    return `${time} 时的状态未知：捕获在 ${from} 至 ${to} 之间中断，其间 etcd 从 revision ${before} 变为 ${after}。所选的是中断之前的状态，即 revision ${before}。要列出中断期间的变更，请执行 ${history}。`;
+    return `${whyStateIsUnknownZh(facts)}。所选的是中断之前的状态，即 revision ${before}。要列出中断期间的变更，请执行 ${history}。`;
   },
+  timeAfterBackups: (facts) =>
+    `${whyStateIsUnknownZh(facts)}。所选的是 revision ${facts.before}，它可能早于所请求的状态。`,
   timeAfterLastCapture: ({ time, last }) =>
     `${time} 晚于最后一次备份（${last}）：这是该次备份时的状态；之后的更改不在备份中。`,
   namespacesTerminating: ({ names }) =>

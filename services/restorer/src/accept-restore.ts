@@ -1,6 +1,5 @@
 import { hostname } from 'node:os';
 import {
-  readSummary,
   type Failure,
   type JobAnswer,
   lastDone,
@@ -17,7 +16,7 @@ import type { RequestHost } from './plan-of-request.ts';
 import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
 import { isPending, readJob } from './read-job.ts';
 import { findFirstJob } from './repeated-restore.ts';
-import { errorOfFailure, REQUEST_SURFACE } from './request-errors.ts';
+import { choicesOf, errorOfFailure, REQUEST_SURFACE } from './request-errors.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { recordRefusal, RestoreRecord } from './restore-record.ts';
 import { warnOfRunningCluster } from './running-cluster.ts';
@@ -120,7 +119,7 @@ type Accepted = Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string
 /** @param warnings The warnings from planning, which are shown only while the job has no result. */
 function buildReply(
   { id, to, startBefore, time }: Accepted,
-  { state, host, summary = {}, failure }: JobState,
+  { state, host, summary = {}, failure, warnings: ofResult }: JobState,
   warnings: string[],
 ): RestoreAnswer {
   const answer = {
@@ -132,9 +131,7 @@ function buildReply(
     ...(host && { host }),
     follow: requestCommand('job', { id }),
   };
-  // `missing` is the warning that the newest changes were not in the backups.
-  const { missing } = readSummary('restore', summary);
-  if (state === 'done') return { ...answer, ...(missing !== undefined && { warnings: [missing] }), summary };
+  if (state === 'done') return { ...answer, ...(ofResult && { warnings: ofResult }), summary };
   if (failure === undefined || isPending({ state })) return { ...answer, warnings };
   return { ...answer, error: describeFailure(failure) };
 }
@@ -158,7 +155,7 @@ async function preflightAfterFirstFull(
   }
 }
 
-type JobState = Pick<JobAnswer, 'state' | 'host' | 'summary' | 'failure'>;
+type JobState = Pick<JobAnswer, 'state' | 'host' | 'summary' | 'failure' | 'warnings'>;
 
 /** Waits until the job ends. After a timeout or at shutdown, it returns the unfinished job, whose id the client needs to keep polling. */
 export async function awaitEnd(
@@ -197,5 +194,5 @@ function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> 
   const error = errorOfFailure(failure);
   const texts = error.textsOn(REQUEST_SURFACE);
   // The codes differ if this version does not know the failure's code, and then it has no advice for it.
-  return { code, message: texts.message, ...(error.code === code && { remedy: texts.remedy }) };
+  return { code, message: texts.message, ...(error.code === code && { remedy: texts.remedy }), ...choicesOf(failure) };
 }

@@ -24,6 +24,7 @@ const ERRORS_ON_EVERY_HOST: readonly ErrorCode[] = [
   'LOSS_OPEN',
   'REVISION_NOT_RESTORABLE',
   'TIME_NOT_RESTORABLE',
+  'TIME_UNCERTAIN',
   'NEWEST_NOT_RESTORABLE',
 ];
 
@@ -109,6 +110,14 @@ export async function preflightRestore(
     // The error may be specific to this host, so the task is queued with a warning.
     if (isHere && hasMembers && isEtcdOpsError(error) && (HOST_ERRORS.includes(error.code) || mayWorkOnPeer(error))) {
       return { task, warnings: [`The restore will fail if it runs on ${hostname()}. ${error.message}`], mayFail: true };
+    }
+    // The backups may end before the time only because their upload takes longer than planning waits. The worker waits longer.
+    if (hasMembers && isEtcdOpsError(error, 'TIME_UNCERTAIN') && error.facts['after'] === undefined) {
+      return {
+        task,
+        warnings: [`The restore will fail unless the later changes are uploaded first. ${error.message}`],
+        mayFail: true,
+      };
     }
     // The worker would certainly hit the same error, so the task is queued as refused.
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ERRORS_ON_EVERY_HOST.includes(error.code))) {

@@ -12,6 +12,7 @@ import {
   lastDoneKey,
   queuedTask,
   readFailure,
+  readSummary,
   TASK_KINDS,
   WAIT_RECORD_MS,
   type Attempt,
@@ -54,7 +55,7 @@ export async function readJob(
   const kind = TASK_KINDS.find((one) => one === job?.kind);
   if (job === undefined || kind === undefined) throw unknownIdError(id);
   const answer = await readTaskState(job, kind, context, memory, signal);
-  if (answer.state !== 'unknown') return answer;
+  if (answer.state !== 'unknown') return { ...answer, ...warningsOf(kind, answer) };
   // There is no task. The request was refused, or the restore is still being planned, or its planning was interrupted.
   const { refusal, queueBefore, acceptedAt } = job;
   if (refusal !== undefined) return { ...answer, state: 'failed', failure: refusal };
@@ -64,6 +65,12 @@ export async function readJob(
   }
   const message = `The restorer service is planning the restore. If planning has not finished by ${queueBefore}, the job fails.`;
   return { ...answer, state: 'waiting', waitingFor: { reason: 'plan', message, since: acceptedAt } };
+}
+
+/** Repeats the warnings of a restore's result at the top level of the reply, where clients look for them. */
+function warningsOf(kind: TaskKind, { summary }: JobAnswer): Pick<JobAnswer, 'warnings'> {
+  const { warnings = [] } = kind === 'restore' && summary !== undefined ? readSummary('restore', summary) : {};
+  return warnings.length === 0 ? {} : { warnings };
 }
 
 /** Returns the state of a job's task, which is `unknown` if there is no task. */

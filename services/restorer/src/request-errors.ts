@@ -1,4 +1,4 @@
-import { type Failure, restoreRequestSchema } from '@etcd-ops/bus';
+import { type Failure, type Refusal, restoreRequestSchema } from '@etcd-ops/bus';
 import {
   ERROR_CODES,
   type ErrorCode,
@@ -7,6 +7,7 @@ import {
   PLAIN_SURFACE,
   type Surface,
 } from '@etcd-ops/core';
+import { statesOffered } from '@etcd-ops/texts';
 
 const REMEDY = {
   en: 'Correct the request, and send it again.',
@@ -23,6 +24,14 @@ export function errorOfFailure({ code, ...details }: Failure): EtcdOpsError {
     ...details,
     isFinal: true,
   });
+}
+
+/** Returns the states that can be restored instead of a time whose state is unknown. Other failures have none. */
+export function choicesOf(failure: Failure | undefined): Pick<Refusal, 'choices'> {
+  if (failure?.code !== 'TIME_UNCERTAIN' || failure.facts === undefined) return {};
+  return {
+    choices: statesOffered(failure.facts).map(({ name, ...state }) => ({ note: `This is ${name.en}.`, ...state })),
+  };
 }
 
 /**

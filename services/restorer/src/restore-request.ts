@@ -60,10 +60,10 @@ export function targetOfRequest(request: Moment): RestoreTarget {
       zh: 'revision、time、snapshot、beforeDelete、beforeDeletePrefix 和 beforeDeleteNamespace 只能指定一个',
     });
   }
-  if (givenMoments.length > 0 && allowOlder === true) {
+  if (givenMoments.length > 0 && time === undefined && allowOlder === true) {
     throw usage({
-      en: 'allowOlder applies only to the newest state, so it cannot be combined with a point in time. Remove one of the two from the request',
-      zh: 'allowOlder 只适用于最新状态：请去掉 allowOlder，或去掉所指定的时间点',
+      en: 'allowOlder applies only to the newest state and to a time, so it cannot be combined with this point in time. Remove one of the two from the request',
+      zh: 'allowOlder 只适用于最新状态和 time：请去掉 allowOlder，或去掉所指定的时间点',
     });
   }
   const onTimeline = timeline === undefined ? {} : { timeline };

@@ -13,7 +13,6 @@ const APART_MS = 1_500;
 const WARNINGS: Partial<Record<WarningId, RegExp>> = {
   changesNotStored: /THE NEWEST CHANGES|The newest changes (are not|may not be) in the backups/,
   writerUnreachable: /may still be waiting for upload/,
-  timeInFuture: /THE TIME IS IN THE FUTURE/,
   clocksDiffer: /THE TIME MAY BE WRONG/,
   afterDeletion: /THIS STATE IS AFTER A DELETION/,
   timeAfterLastCapture: /later than the last capture/,
@@ -94,7 +93,7 @@ interface Situation {
   warnings?: WarningId[];
   isPast?: true;
   clockOffsetMs?: number;
-  /** The entry points that reject this point in time, because their actions cannot be undone. */
+  /** The entry points that reject this point in time. */
   refusedBy?: string[];
 }
 
@@ -221,8 +220,7 @@ const SITUATIONS: Situation[] = [
   },
   {
     name: 'a future time',
-    warnings: ['timeInFuture', 'timeAfterLastCapture'],
-    refusedBy: ['mirror promote', 'gc'],
+    refusedBy: ENTRY_POINTS.map(({ name }) => name),
     arrange: async ({ store }) => ({
       revision: await store(),
       time: new Date(Date.now() + 8 * 3_600_000).toISOString(),

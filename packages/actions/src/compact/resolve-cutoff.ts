@@ -40,6 +40,7 @@ export async function resolveCutoff(
     const mayBeCatchUp = uncertainty === undefined || uncertainty.facts.isCatchUp === true;
     const lastUncertain = Math.max(
       uncertainty?.facts.last ?? revision,
+      warnings.find((one): one is Warning<'timeInPause'> => one.id === 'timeInPause')?.facts.after ?? 0,
       mayBeCatchUp ? await endOfCatchUp(backups, state, signal) : 0,
     );
     const { timeMs } = target;

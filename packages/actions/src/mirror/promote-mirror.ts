@@ -138,7 +138,9 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
 async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedMirror): Promise<boolean> {
   const { store, inventory } = backups;
   // Changes can be missing only if the time lies after the end of the backups, so that it has resolved to their newest state.
-  const isAfterEnd = plan.warnings.some(({ id }) => id === 'timeAfterLastCapture' || id === 'newerTimelineTooYoung');
+  const isAfterEnd = plan.warnings.some(({ id }) =>
+    ['timeAfterLastCapture', 'timeAfterBackups', 'newerTimelineTooYoung'].includes(id),
+  );
   if (!isAfterEnd || !isNewestState(plan, inventory)) return false;
   const live = await mirror.source.liveHead(mirror.target.checkpoint!);
   if (live === undefined && unstoredWarnings(backups).length > 0) return true;

@@ -7,6 +7,7 @@
  *    share a listing.
  * 3. `momentDoubts` returns warnings if the chosen state may not be the state that the user intended. `unstoredWarnings` compares the end
  *    of the backups with the writer records, and warns if recent changes are missing.
+ * 4. A restore then calls `refuseUnknownState`, which turns the warning about a time without a known state into a refusal.
  */
 export { unstoredWarnings } from './unstored-changes.ts';
 export { isMomentDoubt } from './moment-doubts.ts';

@@ -1,9 +1,9 @@
 import { skewAt, Warning, warningsAtStage, type Inventory, type RestorePlan, type WarningId } from '@etcd-ops/core';
-import { isInFuture } from '@etcd-ops/texts';
 import { alarmPins, DELETION_ALARM_MS } from '@etcd-ops/health';
 import type { WantedMoment } from '../restore/restore-request.ts';
 import { readWriterRecords, type WriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
+import { timeAfterBackups } from './time-after-backups.ts';
 import { dependsOnLater, formerEndWarnings, unstoredWarnings } from './unstored-changes.ts';
 
 /** The warnings that question whether a point in time has resolved to the intended state. */
@@ -12,7 +12,8 @@ const DOUBTS: readonly WarningId[] = [
   'writerUnreachable',
   'writerSilent',
   'writerWithoutEtcd',
-  'timeInFuture',
+  'timeInPause',
+  'timeAfterBackups',
   'timeUncertain',
   'clocksDiffer',
   'afterDeletion',
@@ -51,9 +52,8 @@ export async function momentDoubts(
   );
   if (to.kind === 'latest') doubts.push(...formerEndWarnings(inventory, found.timeline, records, nowMs));
   if (to.kind === 'time') {
-    if (isInFuture(to.timeMs, nowMs)) {
-      doubts.push(new Warning('timeInFuture', { time: new Date(to.timeMs).toISOString() }));
-    }
+    const ofFormer = formerEndWarnings(inventory, found.timeline, records, nowMs);
+    doubts.unshift(...timeAfterBackups(to.timeMs, found, { backups, records, missing: [...doubts, ...ofFormer] }));
     const skew = skewAt(records.writers, to.timeMs);
     if (skew !== undefined) doubts.push(new Warning('clocksDiffer', skew));
   }

@@ -12,7 +12,7 @@ import { dependsOnLater } from './unstored-changes.ts';
 
 const DAY_MS = 86_400_000;
 
-test('a future time and an open alarm are doubts, unlike the present, a named revision or an ended alarm', async () => {
+test('a future time is an error, and an open alarm is a doubt, unlike the present, a named revision or an ended alarm', async () => {
   await using scratch = tempDir();
   const { store } = await sampleBackups(scratch.file('backups'), 'sound');
   const cluster = 'test';
@@ -29,7 +29,10 @@ test('a future time and an open alarm are doubts, unlike the present, a named re
     return createPin(store, { cluster, target: { kind: 'revision', revision }, ...alarm });
   };
   expect(await doubtsOf({ kind: 'time', timeMs: endMs + 30_000 })).toEqual([]);
-  expect(await doubtsOf({ kind: 'time', timeMs: endMs + 3_600_000 })).toEqual(['timeInFuture']);
+  await expect(doubtsOf({ kind: 'time', timeMs: endMs + 61_000 })).rejects.toMatchObject({
+    code: 'USAGE',
+    message: expect.stringContaining('61 s in the future. In local time it is "'),
+  });
 
   await raise(3, endMs - 2 * DAY_MS);
   await raise(5, endMs);

@@ -11,6 +11,7 @@ import type { WantedMoment } from '../restore/restore-request.ts';
 import { readWriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 import { momentDoubts, type DoubtOptions } from './moment-doubts.ts';
+import { refuseFutureTime } from './refuse-time.ts';
 import { settleMoment, type SettledMoment } from './settle-moment.ts';
 import { explainByUnstored, unstoredWarnings } from './unstored-changes.ts';
 
@@ -41,13 +42,14 @@ export async function listBackups<Listed extends ListedBackups>(
 
 /**
  * Resolves a point in time to a revision of a timeline. The result includes the objects needed to restore that revision, and all warnings.
- * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, STORE_...
+ * @throws EtcdOpsError USAGE for a future time; NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, STORE_...
  */
 export async function resolveMoment(
   source: GrowingBackups | ListedBackups,
   to: WantedMoment,
   options: DoubtOptions & { allowOlder?: boolean | undefined } = {},
 ): Promise<ResolvedMoment> {
+  refuseFutureTime(to, options.nowMs);
   const backups = 'list' in source ? await listBackups(source, to) : source;
   const { store, inventory, identities } = backups;
   const { signal, allowOlder } = options;
@@ -60,7 +62,10 @@ export async function resolveMoment(
     const settled = await settleMoment(store, inventory, to, { identities, signal });
     const plan = await planRestoreFrom(store, inventory, settled.restoreTo, { identities, signal, allowOlder });
     const doubts = await momentDoubts(backups, to, plan, { ...options, records: await reading });
-    return { ...settled, backups, plan: { ...plan, warnings: [...doubts, ...plan.warnings] } };
+    // `timeAfterBackups` says all that `timeAfterLastCapture` does.
+    const isUnknown = doubts.some(({ id }) => id === 'timeAfterBackups');
+    const ofPlan = plan.warnings.filter(({ id }) => !isUnknown || id !== 'timeAfterLastCapture');
+    return { ...settled, backups, plan: { ...plan, warnings: [...doubts, ...ofPlan] } };
   } catch (error) {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
     const newestRange = restorableRanges(inventory).at(-1);

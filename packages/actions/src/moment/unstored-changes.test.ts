@@ -12,7 +12,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { warningTexts } from '@etcd-ops/texts';
 import { expect, test, vi } from 'vitest';
 import { planClusterRestore } from '../restore/plan-restore.ts';
-import type { WantedMoment } from '../restore/restore-request.ts';
+import type { WantedMoment, WantedRestore } from '../restore/restore-request.ts';
 import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { flushedBackups } from '../undelete/flushed-backups.ts';
 import type { ListedBackups } from './listed-backups.ts';
@@ -57,7 +57,7 @@ async function doubtsOf(scene: Scene) {
   const { plan } = await resolveMoment(await backupsOf(scratch.file('backups'), scene), to, {
     nowMs: Date.parse(at(second)),
   });
-  return plan.warnings.filter(({ id }) => id !== 'timeAfterLastCapture');
+  return plan.warnings.filter(({ id }) => id !== 'timeAfterLastCapture' && id !== 'timeAfterBackups');
 }
 
 async function planOf(scene: Scene) {
@@ -231,4 +231,43 @@ test.for([
   await backups.repository(false);
   await backups.open({ revision: revision! });
   expect(warn).toHaveBeenCalledTimes(count!);
+});
+
+const STOPPED = { state: 'ended', stoppedAt: at(0) };
+const CAPTURED = { reason: 'the store is full', captured: { timeline: 1, revision: 9 } };
+
+test.for<[string, boolean, number, Scene]>([
+  ['an idle cluster', false, 30, { second: 30 }],
+  ['a lost host', false, 900, {}],
+  ['a one-off backup', false, 900, { writer: { state: 'ended' } }],
+  ['an upload that failed, but may have had no changes', false, 30, { second: 30, unstored: { reason: 'late' } }],
+  ['a daemon that was stopped while etcd responded', true, 6, { writer: STOPPED }],
+  ['the first seconds after that stop', false, 5, { writer: STOPPED }],
+  [
+    'a standby that saw no change since that stop',
+    false,
+    60,
+    { writer: STOPPED, standby: { revision: 5, at: at(70) } },
+  ],
+  ['a one-off backup after that stop', false, 900, { writer: STOPPED, other: { state: 'ended', seenAt: at(60) } }],
+  ['writes that a lost host has seen', true, 0, { writer: AHEAD }],
+  ['writes that a standby has seen', true, 0, { writer: { seenAt: at(-60) }, standby: {} }],
+  ['writes that cannot be uploaded', true, 10, { second: 10, unstored: CAPTURED }],
+  ['a quiet period before writes that cannot be uploaded', false, -9, { second: 10, unstored: CAPTURED }],
+  ['a quiet period before writes that are not due yet', false, -9, { second: 10, writer: AHEAD }],
+  ['earlier writes that are not due yet', true, 9, { second: 10, writer: AHEAD }],
+])('a restore of a time after the backups, with %s, is refused: %s', async ([, isRefused, second, scene]) => {
+  await using scratch = tempDir();
+  const backups = { kind: 'repository', ...(await backupsOf(scratch.file('backups'), scene)) } as const;
+  const restore = async (wanted: WantedRestore) => {
+    await using planned = await planClusterRestore(wanted, { backups, nowMs: Date.parse(at(scene.second ?? 900)) });
+    return { revision: planned.plan.revision, warnings: planned.plan.warnings.map(({ id }) => id) };
+  };
+  const to = { kind: 'time', timeMs: Date.parse(at(second)) } as const;
+  const warning = isRefused ? 'timeAfterBackups' : 'timeAfterLastCapture';
+  const newest = { revision: 5, warnings: expect.arrayContaining([warning]) };
+  const refusal = { code: 'TIME_UNCERTAIN', exitCode: 5, facts: { timeline: 1, before: 5 } };
+  expect(await restore({ to }).catch((error: unknown) => error)).toMatchObject(isRefused ? refusal : newest);
+  expect(await restore({ to, allowOlder: true })).toEqual(newest);
+  expect(await restore({ to: { kind: 'latest' } })).toMatchObject({ revision: 5 });
 });

@@ -118,6 +118,12 @@ export function findLastSeen({ writers, standbys }: WriterRecords, timeline: num
   return lastWriter && (seenByStandbysAfter(lastWriter, isNewest ? standbys : [])[0] ?? lastWriter.seen);
 }
 
+/** Returns where and when the last daemon of a timeline was stopped, if etcd still responded then. */
+export function findStop({ writers }: WriterRecords, timeline: number): { host: string; at: string } | undefined {
+  const { host = '', stoppedAt: at } = writersOfTimeline(writers, timeline)[0]?.record ?? {};
+  return at === undefined ? undefined : { host, at };
+}
+
 /** Returns the daemons that have written a timeline, sorted so that the daemon with the most recent response from etcd comes first. */
 function writersOfTimeline(writers: readonly WriterEntry[], timeline: number): Writer[] {
   return (
@@ -141,7 +147,7 @@ function seenByStandbysAfter({ record, seenMs }: Writer, standbys: readonly Stan
 
 /** If a daemon has moved on to another timeline, returns its record as if the daemon had stopped at the end of the given timeline. */
 function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
-  const { former, due: _, ...record } = entry.record;
+  const { former, due: _, stoppedAt: __, ...record } = entry.record;
   if (former?.timeline !== timeline) return entry;
   return {
     ...entry,

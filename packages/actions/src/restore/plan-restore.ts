@@ -24,6 +24,7 @@ import {
 } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { readWriterRecords } from '../moment/writer-records.ts';
+import { refuseFutureTime, refuseUnknownState } from '../moment/refuse-time.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 import { isBeforeDelete, settleMoment } from '../moment/settle-moment.ts';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
@@ -132,6 +133,7 @@ async function planFromRepository(
   const { writers } = writerRecords;
   const resolving = { allowOlder, records: writerRecords, stage: 'planned' as const, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
+  if (allowOlder !== true) refuseUnknownState(found.warnings);
   // In a versioned bucket, newer backups may be hidden behind delete markers. "The newest state" is then refused.
   const hiddenWarnings =
     to.kind === 'latest'
@@ -170,6 +172,7 @@ async function planFromForeign(
   { store: source, repository, tempDir }: Backups<'foreign'>,
   { signal, onProgress, isPreview }: RestoreContext,
 ): Promise<RestoreSource> {
+  refuseFutureTime(to);
   // The range of backed-up revisions is derived from the file names of all backups, not only from the converted ones.
   const captured = repository.inventory;
   // A preview is planned from the file names alone, unless it needs the content of the backups.

@@ -65,8 +65,8 @@ export const restoreOptionsShape = {
   /** Restores from this copy destination instead of the primary store. */
   destination: destinationNameSchema.exactOptional(),
   /**
-   * Applies to a restore of `latest` when the newest captured revisions cannot be restored. With this option, the newest restorable
-   * revision is used instead. Without it, the restore is refused.
+   * Accepts an older state instead of refusing the restore. It applies to `latest` if the newest captured revisions cannot be restored, and
+   * to a time whose state is unknown.
    */
   allowOlder: z.boolean().exactOptional(),
   skipHashCheck: z.boolean().exactOptional(),

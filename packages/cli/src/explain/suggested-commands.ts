@@ -1,16 +1,17 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { shellLine } from '@etcd-ops/texts';
+import { shellLine, statesOffered } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import type { Call } from '../options/call.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import { withoutSecrets } from '../options/hide-secrets.ts';
-import { TERMINAL } from '../output/reach-flags.ts';
+import { givenFlags, TERMINAL } from '../output/reach-flags.ts';
 
 /**
  * Makes the commands that an error's remedy suggests ready to paste, by adding the connection flags of the command that failed. For
  * example, `etcd-ops list` becomes `etcd-ops list --bucket /backups`.
  */
-export function completeSuggestedCommands(error: EtcdOpsError, { command, args }: Call): EtcdOpsError {
+export function completeSuggestedCommands(error: EtcdOpsError, call: Call): EtcdOpsError {
+  const { command, args } = call;
   if (!readsConfigFile(command)) return error;
   const given = failureTexts(error).remedy;
   const remedy = { ...failureTexts(error, TERMINAL).remedy };
@@ -29,6 +30,15 @@ export function completeSuggestedCommands(error: EtcdOpsError, { command, args }
     const again = shellLine(['etcd-ops', command.name, ...(withoutSecrets(args, command) ?? args), flag]);
     remedy.en += ` To continue anyway: \`${again}\`.`;
     remedy.zh += `如果仍要继续：\`${again}\`。`;
+  }
+  if (code === 'TIME_UNCERTAIN') {
+    const others = givenFlags((flag) => flag !== 'time' && flag !== 'timeline', call);
+    const start = ['etcd-ops', command.name, ...(call.argument === undefined ? [] : [call.argument]), ...others];
+    for (const { timeline, revision, name } of statesOffered(facts)) {
+      const again = shellLine([...start, '--revision', String(revision), '--timeline', String(timeline)]);
+      remedy.en += `\nTo restore ${name.en}: \`${again}\``;
+      remedy.zh += `\n恢复${name.zh}：\`${again}\``;
+    }
   }
   if (remedy.en === given.en && remedy.zh === given.zh) return error;
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });

@@ -70,8 +70,9 @@ export const momentFlags = {
   timeline: count({ section: 'point', value: 'number', en: 'timeline (backup history) to use', zh: '选择时间线' }),
   allowOlder: boolean({
     section: 'point',
-    conflicts: MOMENTS,
-    ...OLDER_WILL_DO,
+    conflicts: otherMomentFlags('time'),
+    en: `${OLDER_WILL_DO.en}, or if the state at --time is unknown`,
+    zh: `${OLDER_WILL_DO.zh}；--time 所指时间的状态未知时，接受此前最后一个已知状态`,
   }),
 };
 

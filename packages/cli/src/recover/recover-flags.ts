@@ -4,7 +4,7 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { boolean, choice, count, directory, duration, file, type Flag, list, text } from '../options/flag.ts';
 import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
-import { changeFlags, keepPasswordFlag, momentFlags, OLDER_WILL_DO } from '../options/moment-options.ts';
+import { changeFlags, keepPasswordFlag, momentFlags } from '../options/moment-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags, recipientFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
@@ -96,8 +96,8 @@ export const recoverFlags = {
   allowOlder: {
     ...momentFlags.allowOlder,
     lineOnly: true,
-    en: `with --ssh: ${OLDER_WILL_DO.en}`,
-    zh: `配合 --ssh：${OLDER_WILL_DO.zh}`,
+    en: `with --ssh: ${momentFlags.allowOlder.en}`,
+    zh: `配合 --ssh：${momentFlags.allowOlder.zh}`,
   },
   peerUrls: list({
     value: 'urls',

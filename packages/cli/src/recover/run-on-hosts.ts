@@ -20,6 +20,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { askYesOrNo, canAsk, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
+import { orChosenState } from '../restore/choose-state.ts';
 import { readKeptPasswords } from '../restore/kept-passwords.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
 import { wantedChangesOf } from '../restore/state-changes.ts';
@@ -67,7 +68,9 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     isPreview: options.plan,
   };
   await withHosts(options, async (context) => {
-    await using plan = await planRebuild(request, context).catch(async (error: unknown) => {
+    const planTo = (chosen: typeof to) =>
+      planRebuild({ ...request, wanted: { ...request.wanted, to: chosen } }, context);
+    await using plan = await orChosenState(to, { yes }, planTo).catch(async (error: unknown) => {
       // If there is nothing to resume, remove the recovery progress that is saved on this machine. Another machine may have finished the
       // recovery.
       if (isEtcdOpsError(error, 'NOTHING_TO_DO') && options.resume) await saveRecoveryNote(options, undefined);

@@ -13,6 +13,7 @@ import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts'
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import { orChosenState } from './choose-state.ts';
 import { wantedChangesOf } from './state-changes.ts';
 
 export interface SourceOptions
@@ -40,8 +41,10 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
     ...wantedChangesOf(options),
   };
   const planFrom = async (backups: RestoreBackups): Promise<PlannedRestore> =>
-    await withProgress(options.progress, (onProgress) =>
-      planClusterRestore(wanted, { backups, signal, onProgress, isPreview: options.plan }),
+    await orChosenState(wanted.to, { yes: false }, (to) =>
+      withProgress(options.progress, (onProgress) =>
+        planClusterRestore({ ...wanted, to }, { backups, signal, onProgress, isPreview: options.plan }),
+      ),
     );
   if (fromFile !== undefined) {
     return await planFrom({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });

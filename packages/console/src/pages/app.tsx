@@ -19,6 +19,7 @@ import { TopBar } from './parts/top-bar.tsx';
 import { routeAtPresent, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
 import { OutagePage } from './problems/outage-page.tsx';
 import { usePresentMembers } from './problems/use-present-members.ts';
+import { ChooseState, statesToChoose } from './restore/choose-state.tsx';
 import { RestorePage } from './restore/restore-page.tsx';
 import { RollbackPage } from './rollback/rollback-page.tsx';
 import { FindLoss } from './timeline/find-loss.tsx';
@@ -236,6 +237,9 @@ function StoredPages(props: {
   const { page } = route;
   const Overview = isFleet ? ClusterPage : StoredTimelinePage;
   if (page === 'timeline') return <Overview route={route} timeline={timeline} moment={moment} />;
+  if (page === 'restore' && moment !== undefined && statesToChoose(moment).length > 0) {
+    return <ChooseState route={route} moment={moment} />;
+  }
   if (page === 'restore' && isFleet) return <RestorePage route={route} moment={moment} />;
   if (timeline === undefined || isNow) return null;
   return (

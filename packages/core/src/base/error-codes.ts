@@ -39,6 +39,13 @@ export const ERROR_CODES = {
     remedy: '`etcd-ops list` shows the restorable times.',
     retriable: false,
   },
+  TIME_UNCERTAIN: {
+    exit: 5,
+    cause: 'The backups do not show which revision etcd had at the requested time.',
+    remedy: (say) =>
+      `Select a revision with ${say.option('revision')}, or accept the last known state before that time with ${say.option('allow-older')}; nothing was changed.`,
+    retriable: false,
+  },
   NEWEST_NOT_RESTORABLE: {
     exit: 5,
     cause:

@@ -57,6 +57,25 @@ type UntimedFacts = { first: number; last: number; from: string; to: string; tim
  */
 type PauseFacts = { time: string; from: string; to: string; timeline: number; before: number; after: number };
 
+/**
+ * A requested `time` after the end of the backups, which is revision `before`. Either the daemon was `stopped` while etcd responded, or
+ * later changes are known, up to the revision `reached` if they are on the same timeline.
+ */
+type AfterBackupsFacts = { time: string; timeline: number; before: number; reached?: number; stopped?: LastReport };
+
+/** Explains why a time has no known state. The warning and the refusal of a restore both begin with this sentence. */
+export function whyStateIsUnknown(facts: PauseFacts | AfterBackupsFacts): string {
+  const start = `The state at ${facts.time} is unknown, because`;
+  if ('after' in facts) {
+    return `${start} the capture was paused from ${facts.from} to ${facts.to} while etcd went from revision ${facts.before} to ${facts.after}`;
+  }
+  const { before, reached, stopped } = facts;
+  if (stopped !== undefined) {
+    return `${start} the backups end at revision ${before}, and the daemon on ${stopped.host} was stopped at ${stopped.at} while etcd was still running`;
+  }
+  return `${start} the backups end at revision ${before}, but etcd ${reached === undefined ? 'has had later changes' : `went on to revision ${reached}`}`;
+}
+
 /** Describes the old rows that a restore omitted, which are those from before `revision`. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
 
@@ -186,8 +205,6 @@ const TEXTS = {
     `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Any later changes may still be waiting for upload, or exist only in etcd's own data.${adviceOnUnstored(facts, say)}`,
   writerWithoutEtcd: (facts: EndFacts & { heard: LastReport }) =>
     `The daemon on ${facts.heard.host} last reached etcd at ${facts.heard.at}, before the daemon restarted, and ${backupsEnd(facts)}. If etcd accepted writes while that daemon was down, they exist only in etcd's own data.`,
-  timeInFuture: ({ time }: { time: string }) =>
-    `THE TIME IS IN THE FUTURE: ${time} has not come yet, so the newest state was selected. That state still includes any changes that you wanted to undo. Check the date and the time zone.`,
   clocksDiffer: ({ host, aheadSeconds }: { host: string; aheadSeconds: number }, say: Surface) =>
     `THE TIME MAY BE WRONG: the clock of ${host}, which timestamps the changes, was ${withCommas(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the store's clock. If the store's clock is right, this state is the same number of seconds ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Review the changes, and select the state with ${say.option('revision')}.`,
   afterDeletion: ({ time, timeline, revision }: { time: string; timeline: number; revision: number }, say: Surface) =>
@@ -232,10 +249,13 @@ const TEXTS = {
     const ofTimeline = timeline === undefined ? '' : ` with ${say.option('timeline', timeline)}`;
     return `THE STATE MAY BE OLDER THAN REQUESTED: the exact times of revisions ${first} to ${last} are unknown, but lie between ${from} and ${to}.${cause} The state before all of those revisions was selected. To choose one of them, find it with ${history}, and give that revision instead of the time. ${say.option('revision', last)}${ofTimeline} includes them all.`;
   },
-  timeInPause: ({ time, from, to, timeline, before, after }: PauseFacts, say: Surface) => {
+  timeInPause: (facts: PauseFacts, say: Surface) => {
+    const { from, timeline, before, after } = facts;
     const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
-    return `The state at ${time} is unknown, because the capture was paused from ${from} to ${to} while etcd went from revision ${before} to ${after}. Revision ${before}, the state before the pause, was selected. To list the changes of the pause, run ${history}.`;
+    return `${whyStateIsUnknown(facts)}. Revision ${before}, the state before the pause, was selected. To list the changes of the pause, run ${history}.`;
   },
+  timeAfterBackups: (facts: AfterBackupsFacts) =>
+    `${whyStateIsUnknown(facts)}. Revision ${facts.before} was selected, which may be older than the requested state.`,
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
     `${time} is later than the last capture, at ${last}. The state at that capture was selected; later changes are not in the backups.`,
   namespacesTerminating: ({ names }: { names: readonly string[] }, say: Surface) =>

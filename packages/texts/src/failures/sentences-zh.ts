@@ -47,6 +47,11 @@ const REPOSITORY = {
     why: '备份中没有该时间点的可恢复状态。',
     remedy: restorableRangesHint,
   },
+  TIME_UNCERTAIN: {
+    what: '该时间的状态未知',
+    why: '无法从备份得知 etcd 在所请求的时间处于哪个 revision。',
+    remedy: '请用 --revision 选择 revision，或用 --allow-older 接受该时间之前最后一个已知状态；未做任何更改。',
+  },
   NEWEST_NOT_RESTORABLE: {
     what: ({ revision, timeline, capturedTo, laterTimeline, gapFirst, gapLast, key }) =>
       [

@@ -106,6 +106,7 @@ export class RepositoryLeaseKeeper {
   #hasSteppedDown = false;
   /** Set once the user has removed the cluster. These fields are then added to the writer record. */
   #removal: Pick<WriterFacts, 'isRemoved' | 'isSuspended'> | undefined;
+  #stop: Pick<WriterFacts, 'stoppedAt'> | undefined;
 
   constructor(options: RepositoryLeaseKeeperOptions) {
     this.#options = options;
@@ -234,9 +235,10 @@ export class RepositoryLeaseKeeper {
 
   /**
    * Called when this watcher stops handling the cluster. The lease belongs to the whole fleet, so it is released only if `isLast` says that
-   * the fleet is shutting down.
+   * the fleet is shutting down. `stoppedAt` is set if the capture ends for good while etcd still responds.
    */
-  async leave({ isLast }: { isLast: boolean }): Promise<void> {
+  async leave({ isLast, stoppedAt }: { isLast: boolean; stoppedAt?: string | undefined }): Promise<void> {
+    this.#stop = stoppedAt === undefined ? undefined : { stoppedAt };
     const lease = this.#lease;
     if (lease?.isHeld !== true) return;
     const { bus } = this.#options.context;
@@ -327,7 +329,11 @@ export class RepositoryLeaseKeeper {
       facts: () => {
         const { cluster, seenAtMs } = content.fields();
         const installation = { writer: this.#writer, isAlone: isAlone() };
-        return writerFacts(spec, { ...installation, seenAtMs, cluster: { ...cluster, ...this.#removal } });
+        return writerFacts(spec, {
+          ...installation,
+          seenAtMs,
+          cluster: { ...cluster, ...this.#removal, ...this.#stop },
+        });
       },
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,

@@ -62,6 +62,7 @@ export function resourceSurface(moment?: string): Surface {
   return {
     command: PLAIN_SURFACE.command,
     option(name, value) {
+      if (name === 'allow-older' && moment === 'restore.to') return 'restore.allowOlder: true';
       const field = FIELDS[name] ?? (moment && MOMENT_FIELDS[name] && `${moment}.${MOMENT_FIELDS[name]}`);
       if (field === undefined) return PLAIN_SURFACE.option(name, value);
       return value === undefined ? field : `${field} ${value}`;

@@ -189,6 +189,12 @@ const restoreSchema = z.object({
     .describe(
       'The point in time to restore. Default: the latest state. If the EtcdBackup currently reports that etcd lost its data and started empty, the default is the state before that loss.',
     ),
+  allowOlder: z
+    .boolean()
+    .optional()
+    .describe(
+      'Accepts an older state instead of failing: the last known state before to.time if the state at that time is unknown, or the newest restorable state if later backups are missing or damaged.',
+    ),
   allowOtherCluster: z
     .boolean()
     .optional()

@@ -2,7 +2,14 @@ import { isEtcdOpsError, runAsPodJob } from '@etcd-ops/core';
 import { describeFreshness } from '@etcd-ops/texts';
 import { describeThrown } from '../control/conditions.ts';
 import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
-import { momentFields, NOT_THE_PRESENT, planMoment, planWantedState, storeWaitingChanges } from '../tasks/moments.ts';
+import {
+  allowOlderField,
+  momentFields,
+  NOT_THE_PRESENT,
+  planMoment,
+  planWantedState,
+  storeWaitingChanges,
+} from '../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { checkPasswords } from './check-passwords.ts';
 import { MemberPods } from './member-pods.ts';
@@ -206,7 +213,7 @@ async function planFromBackup(run: TaskRun): Promise<PlannedState> {
   try {
     const { planned: answer, warnings } = await planWantedState(
       to,
-      async (moment) => await planMoment(run, await momentFields(run, moment)),
+      async (moment) => await planMoment(run, { ...(await momentFields(run, moment)), ...allowOlderField(run) }),
     );
     return { answer, warnings: [...warnings, ...(isCurrent ? [] : [NOT_THE_PRESENT])] };
   } catch (error) {

@@ -22,6 +22,12 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
   return { ...(rest as MomentFields), ...(time === undefined ? {} : { time: new Date(time).toISOString() }) };
 }
 
+/** Returns the request field for `restore.allowOlder`, which has no meaning for a point in time that names an exact revision. */
+export function allowOlderField({ task }: TaskRun): { allowOlder?: true } {
+  const { allowOlder, to: { time: _time, timeline: _timeline, ...exact } = {} } = task.spec.restore!;
+  return allowOlder === true && Object.keys(exact).length === 0 ? { allowOlder } : {};
+}
+
 /** Finds a pin by its name, its id or the last digits of its id. Without a match, it throws a TaskFailure that lists the newest pins. */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
   const { context, signal } = run.operator;

@@ -27,7 +27,9 @@ export async function pinOnce(run: TaskRun, { purpose, until, ...pin }: Pin): Pr
 export async function advancePin(run: TaskRun): Promise<undefined> {
   const { name, reason, at, until } = run.task.spec.pin!;
   const isCurrent = (await storeWaitingChanges(run)) || at !== undefined;
-  const { timeline, revision } = await planDespiteLoss(run, await momentFields(run, at));
+  // A pin changes no data, so a time whose state is unknown selects the last known state before it, as `etcd-ops pin` does.
+  const orOlder = at?.time === undefined ? {} : { allowOlder: true };
+  const { timeline, revision } = await planDespiteLoss(run, { ...(await momentFields(run, at)), ...orOlder });
   const pin = await pinOnce(run, { purpose: 'pin', name, reason, timeline, revision, until });
   const message = `Revision ${pin.revision} of timeline ${pin.timeline} is pinned as ${pin.id}. The pin protects it from automatic deletion.`;
   const result = { pin: pin.id, timeline: pin.timeline, revision: pin.revision };

@@ -3,6 +3,7 @@ import { apiSubject, jobRequestSchema, parseRequestText, requestCommand, statusO
 import type { AnsweredRequest, Correction, Refusal } from '@etcd-ops/bus';
 import { monotonicMs, withTimeout } from '@etcd-ops/core';
 import { z } from 'zod';
+import { choicesOf } from '../request-errors.ts';
 import { isFields, readLooseFields, type Fields } from './loose-fields.ts';
 import { mendFields, nameMeant, type MendedFields } from './mend-fields.ts';
 import { changed, proposalsFor, type Proposal } from './proposals.ts';
@@ -30,10 +31,10 @@ const SHOW_CLUSTERS: Proposal = {
  */
 export async function correctRequest(
   error: Refusal,
-  { endpoint, text }: AnsweredRequest,
+  { endpoint, text, failure }: AnsweredRequest,
   host: ReplyHost,
   untilMs: number,
-): Promise<Pick<Refusal, 'clusters' | 'moreClusters' | 'correction'>> {
+): Promise<Pick<Refusal, 'clusters' | 'moreClusters' | 'correction' | 'choices'>> {
   // For a refused cancellation, the suggestion is a request that looks up the job.
   const schema = endpoint.name === 'cancel' ? jobRequestSchema : endpoint.request;
   if (CONSOLE_ENDPOINTS.has(endpoint.name) || !(schema instanceof z.ZodObject)) return {};
@@ -43,6 +44,18 @@ export async function correctRequest(
     .toSorted();
   // `sent` is the request as strict JSON, and `given` is a lenient reading of the same text.
   const [sent, given] = [parseRequestText(text), readLooseFields(text)];
+  const { choices = error.choices } = choicesOf(failure);
+  if (choices !== undefined && given !== undefined) {
+    // The id is dropped, because the refused restore has used it.
+    const { time: _time, id: _id, ...kept } = given;
+    return {
+      choices: choices.map(({ note, timeline, revision }) => ({
+        timeline,
+        revision,
+        ...toCorrection({ endpoint: endpoint.name, fields: { ...kept, revision, timeline }, notes: [note] }),
+      })),
+    };
+  }
   const isPoolUnserved = error.code === 'BUS_UNREACHABLE' && given?.['pool'] !== undefined;
   if (!isMistake(error) && !isPoolUnserved) return {};
 

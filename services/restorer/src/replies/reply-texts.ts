@@ -22,7 +22,9 @@ const FIELDS_WITH_COMMANDS = [
 ];
 /** The reply fields that hold nested objects, which may themselves contain text for people. */
 const NESTED_FIELDS = new Set(
-  'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),
+  'error correction choices failure failures waitingFor summary moment list report undo verdict problems clusters'.split(
+    ' ',
+  ),
 );
 
 /** Applies `rewrite` to the texts in the reply fields that `names` lists. */
@@ -47,6 +49,7 @@ export function withPrefixedCommands(reply: Fields): Fields {
 function withPaste(part: Fields): Fields {
   const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {
     if (NESTED_FIELDS.has(name) && isFields(value)) return [[name, withPaste(value)]];
+    if (name === 'choices' && Array.isArray(value)) return [[name, value.map(withPaste)]];
     const isCommand = typeof value === 'string' && (name === 'command' || name === 'follow');
     const paste = isCommand ? withCommandPrefix(value, commandPrefix()) : value;
     // `paste` goes directly before its command, and only if a prefix was added.

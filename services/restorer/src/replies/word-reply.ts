@@ -4,7 +4,7 @@ import { LOCAL_ZONE, namedZone } from '@etcd-ops/texts/parse';
 import { describeEarlierRestore } from '../find-jobs.ts';
 import { errorOfFailure, REQUEST_SURFACE } from '../request-errors.ts';
 import { correctRequest } from './correct-request.ts';
-import { readLooseFields, type Fields } from './loose-fields.ts';
+import { isFields, readLooseFields, type Fields } from './loose-fields.ts';
 import { withPrefixedCommands } from './reply-texts.ts';
 import { typedZoneOf, withTimesIn } from './reply-times.ts';
 import type { ReplyHost } from './try-proposal.ts';
@@ -38,10 +38,16 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const lacksCredentials = asked.failure?.facts?.['noWriter'] !== undefined;
   const composeAdvice = lacksCredentials ? adviseComposeUndo(asked.endpoint.name, asked.text)?.en : undefined;
   const error = refusal && { ...refusal, message, remedy: composeAdvice ?? remedy, ...corrected };
-  const reply = { ...answer, ...(error && { error }), earlier: earlierRestore };
+  const reply = { ...answer, ...warningsOfMoment(answer), ...(error && { error }), earlier: earlierRestore };
   // Use the zone in which the user typed a time, or else the zone that was recorded with the job.
   const zone = typedZoneOf(requestFields) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
   // Existing scripts may read replies line by line, so only the short status is printed on several lines.
   return JSON.stringify(withPrefixedCommands(shown), undefined, 'lines' in answer ? 2 : undefined);
+}
+
+/** Repeats the warnings about the point in time of a read, an undelete or a rollback at the top level, where a reader looks for them. */
+function warningsOfMoment({ moment }: Fields): Fields {
+  const warnings = isFields(moment) ? moment['warnings'] : undefined;
+  return Array.isArray(warnings) && warnings.length > 0 ? { warnings } : {};
 }

@@ -143,7 +143,7 @@ export class ClusterCapture {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { spec, context, repositoryLease, fence, isLast, settings, authPace, pollPace } = this.#options;
+    const { spec, context, repositoryLease, fence, settings, authPace, pollPace } = this.#options;
     using members = this.#members;
     const stop = new AbortController();
     const background = AbortSignal.any([signal, stop.signal]);
@@ -200,6 +200,8 @@ export class ClusterCapture {
     });
     const onChange = (goneSince: string | undefined): void => void (this.#repositoryGoneSince = goneSince);
     const repository = followRepository({ spec, context, logger, signal: background, onChange });
+    let wasWatching = false;
+    signal.addEventListener('abort', () => (wasWatching = this.#watching), { once: true, signal: stop.signal });
     try {
       await this.#runSessions(signal);
     } finally {
@@ -209,18 +211,31 @@ export class ClusterCapture {
       await polling;
       await repository;
       await leaseAndFence;
-      // DISK_FAILED means that capture is paused for lack of disk space.
-      if (this.#lastErrorCode === 'DISK_FAILED') await this.#noteLastHead().catch(() => undefined);
-      await repositoryLease.leave({ isLast: isLast() });
+      await this.#leave(wasWatching);
     }
   }
 
-  /** Records etcd's revision once more before stopping, because no watch has reported the latest writes while capture is paused. */
-  async #noteLastHead(): Promise<void> {
-    const { spec, context, recorder } = this.#options;
+  /** Gives up the cluster. If the capture ends for good while etcd responds, a restore must learn that later writes may be missing. */
+  async #leave(wasWatching: boolean): Promise<void> {
+    const { spec, context, settings, recorder, repositoryLease, isLast } = this.#options;
+    const stoppedAt = new Date(context.clock.now()).toISOString();
+    // DISK_FAILED means that capture is paused for lack of disk space.
+    const isPaused = this.#lastErrorCode === 'DISK_FAILED';
+    const isForGood = settings.isOneOff !== true && (isLast() || context.clusters.get(spec.name) === undefined);
+    const head = isPaused || (isForGood && wasWatching) ? await this.#readLastHead().catch(() => undefined) : undefined;
+    // No watch has reported the latest writes while capture is paused.
+    if (isPaused && head !== undefined) recorder.noteSeen(head);
+    await repositoryLease.leave({
+      isLast: isLast(),
+      stoppedAt: isForGood && head !== undefined ? stoppedAt : undefined,
+    });
+  }
+
+  async #readLastHead(): Promise<number> {
+    const { spec, context } = this.#options;
     const signal = responseTimeout(LAST_HEAD_TIMEOUT_MS);
     await using loan = await context.etcd.borrow(spec, { signal });
-    recorder.noteSeen((await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision);
+    return (await loan.cluster.chooseForWatch({ signal, among: this.#preferredEndpoints })).head.revision;
   }
 
   /**

@@ -44,6 +44,8 @@ export const jobAnswerSchema = z.object({
   /** The latest progress report. */
   progress: progressSchema.exactOptional(),
   finishedAt: isoTimeSchema.exactOptional(),
+  /** The warnings of the result, as in `summary`. */
+  warnings: z.array(z.string()).exactOptional(),
   /** Details that depend on the kind of job, such as revisions, bytes and directories. */
   summary: rawSummarySchema.exactOptional(),
   failure: failureSchema.exactOptional(),

@@ -92,10 +92,7 @@ export const restoreAnswerSchema = z.object({
   host: z.string().exactOptional(),
   /** Why the state is `failed`, in the form of every error of the API. */
   error: refusalSchema.exactOptional(),
-  /**
-   * The warnings from planning the restore. Once the job is done, all warnings are in `summary`, and this field repeats only the warning
-   * about missing changes.
-   */
+  /** The warnings from planning the restore or, once the job is done, those of its result. */
   warnings: z.array(z.string()).exactOptional(),
   /**
    * A note that mentions another restore of this cluster from the last hour. The user may not know about that restore, because the client

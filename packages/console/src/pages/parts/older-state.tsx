@@ -3,12 +3,14 @@ import type { ReactNode } from 'react';
 import { Icon } from './icon.tsx';
 import { Prose } from './prose.tsx';
 
+const OLDER_STATES = new Set<string | undefined>(['timeUncertain', 'timeInPause', 'timeAfterBackups']);
+
 /**
  * Shows the warning that a state may be older than the time that the user chose. Plans and comparisons are requested by revision, so their
  * own responses do not have this warning.
  */
 export function OlderState({ moment }: { moment: Moment | undefined }): ReactNode {
-  const warning = moment?.warnings.find((_, index) => moment.warningFacts?.[index]?.id === 'timeUncertain');
+  const warning = moment?.warnings.find((_, index) => OLDER_STATES.has(moment.warningFacts?.[index]?.id));
   if (warning === undefined) return null;
   return (
     <p className="plan-warning older-state">

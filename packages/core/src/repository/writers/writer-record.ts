@@ -83,6 +83,10 @@ export const writerRecordSchema = lazily(() =>
     headRevision: countField().exactOptional(),
     /** The age of etcd's most recent response when this record was written, by the monotonic clock. */
     silentMs: countField().exactOptional(),
+    /**
+     * When the capture was stopped, if etcd still responded then and may thus have accepted more writes. A one-off backup does not set it.
+     */
+    stoppedAt: timeField().exactOptional(),
     /** An etcd revision that should have been uploaded by now, and when it was seen. Later revisions may still be in the backlog. */
     due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
     /**

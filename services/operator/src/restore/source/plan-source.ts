@@ -22,7 +22,7 @@ import { formatSpan } from '@etcd-ops/texts';
 import { storeIdentity } from '../../backups/store-of.ts';
 import { timeOf } from '../../control/conditions.ts';
 import type { Moment, TaskPlan } from '../../resources/etcd-task.ts';
-import { planWantedState, requirePin } from '../../tasks/moments.ts';
+import { allowOlderField, planWantedState, requirePin } from '../../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
 import { readIdentities, restoredRepository } from './restored-repository.ts';
 import { mayRead, openReadOnly, sourceStoreName } from './source-access.ts';
@@ -68,7 +68,7 @@ async function planFromListing(run: TaskRun, listing: SourceListing): Promise<Pl
     );
   }
   const chosen = await planWantedState(run.task.spec.restore!.to, (to) =>
-    planInListing(run, listing, { to: wantedMoment(resolvePin(to, listing)) }),
+    planInListing(run, listing, { to: wantedMoment(resolvePin(to, listing)), ...allowOlderField(run) }),
   );
   await using planned = chosen.planned;
   await planned.checkIdentity?.();

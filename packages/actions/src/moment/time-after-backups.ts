@@ -1,0 +1,57 @@
+import { restorableRanges, Warning, type RestorePlan } from '@etcd-ops/core';
+import type { ListedBackups } from './listed-backups.ts';
+import { findSeenAfterEnd } from './unstored-changes.ts';
+import { findLastSeen, findStop, type WriterRecords } from './writer-records.ts';
+
+/** A state counts as known for this long after it was last seen, as it does at the start of a pause. */
+const KNOWN_FOR_MS = 5_000;
+
+interface Evidence {
+  backups: Pick<ListedBackups, 'inventory' | 'unstored'>;
+  records: WriterRecords;
+  /** The warnings about the changes that are missing at the end of the timeline. */
+  missing: readonly Warning[];
+}
+
+/**
+ * Warns if a time lies after the end of a timeline's backups, and there is a reason to believe that etcd changed in between: later writes
+ * are known, or the daemon was stopped while etcd responded. A daemon that has merely gone silent is no such reason, because its host may
+ * have been lost together with etcd. Neither is the end of a one-off backup.
+ */
+export function timeAfterBackups(
+  timeMs: number,
+  { timeline, revision, latestObservedMs = 0 }: Pick<RestorePlan, 'timeline' | 'revision' | 'latestObservedMs'>,
+  { backups, records, missing }: Evidence,
+): Warning[] {
+  const end = restorableRanges(backups.inventory).findLast((range) => range.timeline === timeline);
+  if (end?.to !== revision) return [];
+  const endMs = Math.max(end.toTimeMs ?? 0, latestObservedMs);
+  const lastSeen = findLastSeen(records, timeline);
+  const unchangedUntilMs = Math.max(endMs, lastSeen?.revision === revision ? Date.parse(lastSeen.at) : 0);
+  const isLongAfter = (earlierMs: number): boolean => timeMs > earlierMs + KNOWN_FOR_MS;
+  if (!isLongAfter(unchangedUntilMs)) return [];
+  const facts = { time: new Date(timeMs).toISOString(), timeline, before: revision };
+
+  // Changes that only wait for the next regular upload are recent, so they count only if they are known to precede the time.
+  const seen = findSeenAfterEnd(backups, end, records);
+  const isOverdue = missing.some(isKnownMissing);
+  if (seen !== undefined && (isOverdue || isLongAfter(Date.parse(seen.at)))) {
+    return [new Warning('timeAfterBackups', { ...facts, reached: seen.revision })];
+  }
+  if (isOverdue) return [new Warning('timeAfterBackups', facts)];
+
+  // A backup after the stop is a one-off backup.
+  const stopped = findStop(records, timeline);
+  if (stopped === undefined || !isLongAfter(Date.parse(stopped.at)) || endMs > Date.parse(stopped.at)) return [];
+  return [new Warning('timeAfterBackups', { ...facts, stopped })];
+}
+
+/** The warning `changesNotStored` is also given if an upload has failed, and nobody knows whether there were changes. */
+function isKnownMissing(warning: Warning): boolean {
+  if (warning.id !== 'changesNotStored') return false;
+  const { timeline, revision, captured, reached } = (warning as Warning<'changesNotStored'>).facts;
+  return (
+    reached !== undefined ||
+    (captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0)
+  );
+}

@@ -1,0 +1,48 @@
+import type { Moment } from '@etcd-ops/http-api';
+import { statesOffered } from '@etcd-ops/texts';
+import { useQueryClient } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { usePreferences } from '../base/preferences.ts';
+import { adjust, hrefOf, type ClusterRoute } from '../base/route.ts';
+import { OlderState } from '../parts/older-state.tsx';
+import { Question } from './question.tsx';
+import { useRestoreTexts } from './restore-texts.ts';
+
+/** Returns the states to choose from if the point in time was found by a time whose state is unknown, and otherwise none. */
+export function statesToChoose(moment: Moment | undefined): ReturnType<typeof statesOffered> {
+  const unknown = moment?.warningFacts?.find(({ id }) => id === 'timeInPause' || id === 'timeAfterBackups');
+  return unknown === undefined ? [] : statesOffered(unknown.facts);
+}
+
+/** Precedes the restore page until the user has chosen a revision, because that page restores by revision and would refuse nothing. */
+export function ChooseState({ route, moment }: { route: ClusterRoute; moment: Moment }): ReactNode {
+  const { cluster, at } = route;
+  const texts = useRestoreTexts();
+  const { language } = usePreferences();
+  const queries = useQueryClient();
+  const choose = (id: string): void => {
+    // Looked up by its revision, the same point in time has no such warning.
+    void queries.resetQueries({ queryKey: ['moment', cluster, id] });
+    adjust({ ...route, at: id });
+  };
+  return (
+    <main className="page restore">
+      <div>
+        <h1>{texts.title(cluster)}</h1>
+        <Question title={texts.which}>
+          <OlderState moment={moment} />
+          {statesToChoose(moment).map(({ revision, timeline, name }) => (
+            <p key={revision}>
+              <button type="button" className="button" onClick={() => choose(`${revision}@${timeline}`)}>
+                {texts.goOnWith(name[language], revision.toLocaleString(language))}
+              </button>
+            </p>
+          ))}
+          <p className="choice-more">
+            <a href={hrefOf({ page: 'timeline', cluster, at })}>{texts.another}</a>
+          </p>
+        </Question>
+      </div>
+    </main>
+  );
+}

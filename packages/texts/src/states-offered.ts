@@ -1,0 +1,24 @@
+import type { LocalizedText } from './language.ts';
+
+export interface OfferedState {
+  timeline: number;
+  revision: number;
+  name: LocalizedText;
+}
+
+/**
+ * Returns the states that a user can restore instead of a time whose state is unknown, oldest first.
+ * @param facts Those of the error TIME_UNCERTAIN, or of the warnings `timeInPause` and `timeAfterBackups`.
+ */
+export function statesOffered({ timeline, before, after }: Readonly<Record<string, unknown>>): OfferedState[] {
+  const state = (revision: unknown, en: string, zh: string): OfferedState => ({
+    timeline: Number(timeline),
+    revision: Number(revision),
+    name: { en, zh },
+  });
+  if (after === undefined) return [state(before, 'the state at the end of the backups', '备份末尾的状态')];
+  return [
+    state(before, 'the state before the pause', '中断之前的状态'),
+    state(after, 'the state after the pause', '中断之后的状态'),
+  ];
+}
