@@ -707,6 +707,9 @@ spec:
                           message: set only one of revision, time, beforeDelete, beforeDeletePrefix, pin
                         - rule: "!has(self.pin) || !has(self.timeline)"
                           message: pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline
+                    allowOlder:
+                      description: "Accepts an older state instead of failing: the last known state before to.time if the state at that time is unknown, or the newest restorable state if later backups are missing or damaged."
+                      type: boolean
                     allowOtherCluster:
                       description: Allows the restore even if the StatefulSet runs a different etcd cluster than the one that was backed up.
                       type: boolean

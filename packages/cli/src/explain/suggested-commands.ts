@@ -36,8 +36,8 @@ export function completeSuggestedCommands(error: EtcdOpsError, call: Call): Etcd
     const start = ['etcd-ops', command.name, ...(call.argument === undefined ? [] : [call.argument]), ...others];
     for (const { timeline, revision, name } of statesOffered(facts)) {
       const again = shellLine([...start, '--revision', String(revision), '--timeline', String(timeline)]);
-      remedy.en += `\nTo restore ${name.en}: \`${again}\``;
-      remedy.zh += `\n恢复${name.zh}：\`${again}\``;
+      remedy.en += ` To restore ${name.en}: \`${again}\`.`;
+      remedy.zh += `恢复${name.zh}：\`${again}\`。`;
     }
   }
   if (remedy.en === given.en && remedy.zh === given.zh) return error;
