@@ -79,7 +79,9 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   markedForRemoval: ({ count, key }) =>
     `所需的对象中有 ${count} 个已标记为待删除，包括 ${key}：如需保留该 revision，请用 pin 固定。`,
   onlyPrefixes: ({ prefixes, count }) =>
-    `数据库只包含 ${prefixes.join('、')} 之下的 ${count} 个 key，不含历史。若集群配置了 etcd 用户与角色，它们会全部保留。`,
+    `数据库只包含 ${prefixes.join('、')} 之下的 ${count} 个 key，不含历史。只保留有权访问这些 key 的 etcd 用户和角色。`,
+  passwordsWithheld: ({ users }, say) =>
+    `以下用户的密码还能访问原集群的其他 key，因此在恢复出的数据库中无法用任何密码登录：${users.join('、')}。要为其中某个用户设置新密码，请在恢复时加上 ${say.option('keep-password', `${users.includes('root') ? 'root' : users[0]}=FILE`)}。`,
   pinnedWhileMarked: ({ count }) =>
     `其中 ${count} 个对象此前已标记为待删除，正在进行的垃圾回收可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
   recordNotRenewed: ({ problem }) => `目标仍保留旧的 cluster.json，其中可能有已停用的密钥：${problem}`,

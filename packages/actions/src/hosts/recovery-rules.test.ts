@@ -432,6 +432,21 @@ test('a missing user of etcd stops a recovery before its first step, but not its
   expect(await requireUser({ ...planned, request: { ...planned.request, isPreview: true } }, context)).toHaveLength(1);
 });
 
+test('a recovery of prefixes does not begin if it would lose the password that it logs in with', async () => {
+  startHosts();
+  await using planned = (await plan({ action: 'cluster', targetFlags: [] })) as RebuildPlan;
+  const credentials = { auth: { username: 'app' }, maintenanceAuth: { username: 'root', passwordFile: 'root.txt' } };
+  const check = (changes: Partial<typeof planned.request.wanted>) => {
+    const request = { ...planned.request, wanted: { ...planned.request.wanted, ...changes } };
+    return requireUser({ ...planned, request }, { ...context, credentials });
+  };
+  await expect(check({ onlyPrefix: ['a'], passwordHashes: { app: 'hash' } })).rejects.toMatchObject({
+    remedy: expect.stringContaining('recover cluster --ssh m1 --keep-password root=root.txt'),
+  });
+  expect(await check({ onlyPrefix: ['a'], passwordHashes: { root: 'hash' } })).toEqual([]);
+  expect(await check({})).toEqual([]);
+});
+
 test('a swap that cannot be continued is finished before the disks are read, because its data may be the newest', async () => {
   const [first, second, third] = startHosts();
   const { record } = await runCall({ action: 'quorum', targetFlags: [], cut: ['swap', 1] });

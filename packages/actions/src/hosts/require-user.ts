@@ -20,12 +20,10 @@ export async function requireUser(
   observed: ObservedState,
   { credentials, signal }: HostsContext,
 ): Promise<LocalizedText[]> {
-  const { isPreview, action, targetFlags, ssh, restart } = observed.request;
+  requireKeptPassword(observed, credentials);
   if (Object.keys(credentials).length > 0) return [];
-  if (isPreview === true || !(await probeRejection(observed, signal))) return [MAY_NEED_USER];
-  const absent = observed.absent.map(({ member }) => member.name).join(',');
-  const choices = [...(absent === '' ? [] : ['--stopped', absent]), ...(restart === true ? ['--restart'] : [])];
-  const words = ['recover', action, ...targetFlags, '--ssh', ssh.join(','), ...choices, '--user', 'root'];
+  if (observed.request.isPreview === true || !(await probeRejection(observed, signal))) return [MAY_NEED_USER];
+  const words = [...sameCommand(observed), '--user', 'root'];
   throw new AdvisedError('ETCD_AUTH', {
     message: {
       en: 'etcd has authentication enabled, so a user is required to compare the members after the recovery',
@@ -35,6 +33,35 @@ export async function requireUser(
       command: runCommand(words, { en: 'Nothing was changed. Specify a user', zh: '未改动任何内容。请指定用户' }),
     },
   });
+}
+
+/** A restore of prefixes withholds the password of every administrator, which would lock out both the recovery and the daemons. */
+function requireKeptPassword(
+  observed: ObservedState,
+  { auth, maintenanceAuth: login = auth }: HostsContext['credentials'],
+): void {
+  const { onlyPrefix, passwordHashes = {} } = observed.request.wanted;
+  if (onlyPrefix === undefined || login === undefined || Object.hasOwn(passwordHashes, login.username)) return;
+  const { username, passwordFile = 'FILE' } = login;
+  throw new AdvisedError('USAGE', {
+    message: {
+      en: `A restore of prefixes leaves out the password of ${username}, so the recovery could not log in to etcd`,
+      zh: `按前缀恢复不会保留 ${username} 的密码，因此恢复后将无法登录 etcd`,
+    },
+    wayOut: {
+      command: runCommand([...sameCommand(observed), '--keep-password', `${username}=${passwordFile}`], {
+        en: 'Nothing was changed. Give the file with that password',
+        zh: '未改动任何内容。请指定保存该密码的文件',
+      }),
+    },
+  });
+}
+
+function sameCommand({ request, absent }: ObservedState): string[] {
+  const { action, targetFlags, ssh, restart } = request;
+  const stopped = absent.map(({ member }) => member.name).join(',');
+  const choices = [...(stopped === '' ? [] : ['--stopped', stopped]), ...(restart === true ? ['--restart'] : [])];
+  return ['recover', action, ...targetFlags, '--ssh', ssh.join(','), ...choices];
 }
 
 /** Returns true if a login with the host's client certificate would certainly not have the root role. */

@@ -150,7 +150,9 @@ const TEXTS = {
   markedForRemoval: ({ count, key }: { count: number; key: string }) =>
     `${count} of the backup files that this revision needs are marked for removal, including ${key}. To protect the revision from garbage collection, pin it with \`etcd-ops pin\`.`,
   onlyPrefixes: ({ prefixes, count }: { prefixes: string[]; count: number }) =>
-    `The restored database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. All etcd users and roles of the cluster are included.`,
+    `The restored database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. It has only the etcd users and roles that may access them.`,
+  passwordsWithheld: ({ users }: { users: string[] }, say: Surface) =>
+    `No password works for these users in the restored database, because their passwords also give access to other keys of the backed-up cluster: ${users.join(', ')}. To give one of them a new password, restore with ${say.option('keep-password', `${users.includes('root') ? 'root' : users[0]}=FILE`)}.`,
   pinnedWhileMarked: ({ count }: { count: number }) =>
     `${count} of the backup files that this revision needs had been marked for removal, so a garbage collection that is running now may still delete them. Run \`list\` in a minute to check that the revision is still restorable.`,
   recordNotRenewed: ({ problem }: { problem: string }) =>

@@ -9,6 +9,8 @@ const BCRYPT_COST = 10;
 const COMPARED_COST_MAX = 14;
 /** Matches a bcrypt hash such as `$2a$10$...`, and captures its cost. */
 export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
+/** Takes the place of a withheld hash. As in /etc/shadow, no password matches it, and a new password can replace it. */
+export const LOCKED_HASH = '*';
 /** The field of authpb.User that holds the hash. All fields of that message are length-delimited. */
 const PASSWORD_FIELD = 2;
 

@@ -2,6 +2,7 @@ import type { BoltFile } from '../bolt/bolt-file.ts';
 import type { BoltWriter } from '../bolt/bolt-writer.ts';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from '../bolt/format.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { BucketEntry } from '../datadir/store-buckets.ts';
 import { ROW_BUCKET } from './store-info.ts';
 import { encodeRevisionKey, type Revision } from '../rows/revision.ts';
 import type { PhaseProgress } from '../../file-io/phase-progress.ts';
@@ -20,17 +21,19 @@ const META_BUCKET = 'meta';
 
 /**
  * Copies all bbolt buckets except `key`, which holds the rows. If `compactRevision` is given, the copied `meta` bucket records a finished
- * compaction at that revision.
+ * compaction at that revision. A bucket in `replaced` gets the given entries, and its own never reach the file, not even a free page.
  */
 export async function copyOtherBuckets(
   source: BoltFile,
   writer: BoltWriter,
   compactRevision: Revision | undefined,
   progress: PhaseProgress,
+  replaced: Readonly<Record<string, readonly BucketEntry[]>> = {},
 ): Promise<void> {
   for (const name of source.bucketNames()) {
     if (name === ROW_BUCKET) continue;
-    if (name === META_BUCKET && compactRevision !== undefined) writeCompactedMeta(source, writer, compactRevision);
+    if (Object.hasOwn(replaced, name)) writer.replaceBucket(name, replaced[name]!);
+    else if (name === META_BUCKET && compactRevision !== undefined) writeCompactedMeta(source, writer, compactRevision);
     else await copyBucket(source, writer, name, progress);
   }
 }

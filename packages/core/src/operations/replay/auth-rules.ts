@@ -1,4 +1,5 @@
-import type { AuthStore, Permission } from './auth-store.ts';
+import type { Permission } from './auth-buckets.ts';
+import type { AuthStore } from './auth-store.ts';
 import type { Reasons } from './doubts.ts';
 import { covers, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
 import type { Caller } from './raft-request.ts';

@@ -1,19 +1,20 @@
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
 import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
 import { hashPassword } from '../../formats/datadir/user-passwords.ts';
-import { ProtoScanner } from '../../formats/mvcc/key-value.ts';
 import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
+import {
+  decodePermission,
+  encodeRole,
+  encodeUser,
+  forbidsPassword,
+  readRoles,
+  readUsers,
+  ROOT,
+  type Permission,
+  type StoredUser,
+} from './auth-buckets.ts';
 import type { Reasons } from './doubts.ts';
-import { bytesOf, latin1, numbersOf } from './raft-request.ts';
-
-/** One permission of a role. Names and keys are stored as latin1 strings, which sort like their bytes. */
-export interface Permission {
-  /** authpb.Permission.Type: 0 read, 1 write, 2 both. */
-  type: number;
-  key: string;
-  rangeEnd: string;
-}
+import { bytesOf, latin1 } from './raft-request.ts';
 
 interface User {
   /** The password. etcd 3.4 writes it to the raft log in plain text, and hashes it when it applies the request. */
@@ -22,7 +23,6 @@ interface User {
   hasNoPassword: boolean;
 }
 
-const ROOT = 'root';
 /**
  * If a role has more permissions than this, the order in which etcd stores them cannot be predicted. etcd sorts them by their key alone,
  * with Go's sort.Sort. That sort is stable only for up to 6 elements (12 since Go 1.19), and the raft log does not show the Go version.
@@ -61,22 +61,13 @@ export class AuthStore {
     const store = new AuthStore();
     store.isEnabled = authEnabled;
     store.revision = Math.max(Number(authRevision), 1);
-    // authpb.Role {1: name, 2: permissions}
-    for (const role of readMessages(file, 'authRoles')) {
-      const [name, permissions] = [latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission)];
+    for (const [name, permissions] of readRoles(file)) {
       store.#roles.set(name, permissions);
       // The order of the permissions in the database file is not necessarily etcd's order. A long raft log is replayed in batches, and an
       // earlier batch may have written this file.
       if (permissions.length > STABLE_SORT_MAX) store.#unordered.add(name);
     }
-    // authpb.User {1: name, 2: password hash, 3: roles, 4: options}
-    for (const user of readMessages(file, 'authUsers')) {
-      store.#users.set(latin1(user[1]?.[0]), {
-        password: { hash: user[2]?.[0] ?? NO_HASH.hash },
-        roles: (user[3] ?? []).map((name) => latin1(name)),
-        hasNoPassword: forbidsPassword(user[4]?.[0]),
-      });
-    }
+    for (const [name, { hash, ...user }] of readUsers(file)) store.#users.set(name, { ...user, password: { hash } });
     return store;
   }
 
@@ -120,7 +111,9 @@ export class AuthStore {
         { key: bytes('authEnabled'), value: Buffer.of(Number(this.isEnabled)) },
         { key: bytes('authRevision'), value: revision },
       ],
-      authUsers: await Promise.all([...this.#users].map(([name, user]) => encodeUser(name, user))),
+      authUsers: await Promise.all(
+        [...this.#users].map(async ([name, user]) => encodeUser(name, await withHash(user))),
+      ),
       authRoles: [...this.#roles].map(([name, permissions]) => encodeRole(name, permissions)),
     };
   }
@@ -218,50 +211,8 @@ function choosePassword(typed: Uint8Array | undefined, base64: Uint8Array | unde
   return { typed: Buffer.from(typed ?? []).toString() };
 }
 
-function forbidsPassword(options: Uint8Array | undefined): boolean {
-  // authpb.UserAddOptions {1: no_password}
-  return options !== undefined && numbersOf(options)[1] === 1n;
-}
-
-function decodePermission(message: Uint8Array): Permission {
-  // authpb.Permission {1: type, 2: key, 3: range end}
-  const fields = bytesOf(message);
-  return { type: Number(numbersOf(message)[1] ?? 0n), key: latin1(fields[2]), rangeEnd: latin1(fields[3]) };
-}
-
-async function encodeUser(name: string, { password, roles, hasNoPassword }: User): Promise<BucketEntry> {
-  const hash = 'hash' in password ? password.hash : bytes(await hashPassword(password.typed));
-  const user = new ProtoWriter().bytes(1, bytes(name)).bytes(2, hash);
-  for (const role of roles) user.bytes(3, bytes(role));
-  user.bytes(4, new ProtoWriter().varint(1, Number(hasNoPassword)).finish());
-  return { key: bytes(name), value: user.finish() };
-}
-
-function encodeRole(name: string, permissions: readonly Permission[]): BucketEntry {
-  const role = new ProtoWriter().bytes(1, bytes(name));
-  for (const { type, key, rangeEnd } of permissions) {
-    const permission = new ProtoWriter().varint(1, type).bytes(2, bytes(key));
-    role.bytes(2, (rangeEnd === '' ? permission : permission.bytes(3, bytes(rangeEnd))).finish());
-  }
-  return { key: bytes(name), value: role.finish() };
-}
-
-/** Reads the length-delimited fields of each message in a bucket, by field number. */
-function readMessages(file: BoltFile, bucket: string): Record<number, Uint8Array[]>[] {
-  const messages: Record<number, Uint8Array[]>[] = [];
-  const cursor = file.bucket(bucket)?.cursor();
-  if (cursor === undefined) return messages;
-  for (let found = cursor.first(); found; found = cursor.next()) {
-    const fields: Record<number, Uint8Array[]> = {};
-    const scanner = new ProtoScanner(Buffer.from(cursor.value));
-    while (scanner.nextField()) {
-      // The low 3 bits of a tag are the wire type, of which 2 is length-delimited.
-      if (scanner.tag % 8 === 2) (fields[(scanner.tag - 2) / 8] ??= []).push(scanner.takeBytes());
-      else scanner.skip();
-    }
-    messages.push(fields);
-  }
-  return messages;
+async function withHash({ password, ...user }: User): Promise<StoredUser> {
+  return { ...user, hash: 'hash' in password ? password.hash : bytes(await hashPassword(password.typed)) };
 }
 
 function bytes(text: string): Buffer {

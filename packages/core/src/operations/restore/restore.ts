@@ -168,6 +168,8 @@ async function buildDatabase(
   if (prefixes !== undefined) {
     // A restore of prefixes always rewrites the rows, so there is a compaction.
     warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
+    const users = written.lockedUsers!.filter((user) => !Object.hasOwn(options.passwordHashes ?? {}, user));
+    if (users.length > 0) warnings.push(new Warning('passwordsWithheld', { users }));
   }
   return {
     fetched,

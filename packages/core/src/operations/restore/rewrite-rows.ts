@@ -7,6 +7,7 @@ import { readFullFacts } from './build-database.ts';
 import { copyKeptRows } from './history/copy-kept-rows.ts';
 import { openChain } from './history/open-chain.ts';
 import { scanChain } from './history/scan-chain.ts';
+import { usersOfPrefixes } from './prefix-users.ts';
 import {
   bytesOfDeltas,
   finishRows,
@@ -41,12 +42,14 @@ export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   const appended = await copyKeptRows(chain, compaction, { edge, settle }, options);
   for (const [id, revision] of facts.referencedLeases) appended.referencedLeases.set(id, revision);
   finishRows(edge, appended, job);
-  await blaming(full.key, async () => {
+  const lockedUsers = await blaming(full.key, async () => {
+    const users = options.onlyPrefix && usersOfPrefixes(chain.full, options.onlyPrefix);
     const compactRevision = compaction.revision > 0 ? compaction.revision : undefined;
-    await copyOtherBuckets(chain.full, writer, compactRevision, new PhaseProgress({ signal, settle }));
+    await copyOtherBuckets(chain.full, writer, compactRevision, new PhaseProgress({ signal, settle }), users?.buckets);
     await chain.checkUnread();
+    return users?.locked;
   });
   reading.end();
   const method = chain.fetched.method === 'streamed' ? 'streamed' : 'copied';
-  return { writer, syncing, fetched: { method }, facts, appended, compaction };
+  return { writer, syncing, fetched: { method }, facts, appended, compaction, lockedUsers };
 }

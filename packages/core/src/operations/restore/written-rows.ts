@@ -36,6 +36,8 @@ export interface WrittenRows {
   appended: AppendedDeltas;
   /** The compaction that was applied. It is absent if no history from the backups was dropped. */
   compaction?: Compaction;
+  /** After a restore of prefixes, the users whose password hash was withheld. */
+  lockedUsers?: string[] | undefined;
 }
 
 /** Starts syncing the file in the background while it is written. Returns undefined if the file needs no syncs. */
