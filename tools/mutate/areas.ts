@@ -135,6 +135,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/actions/src/restore/backup-freshness.test.ts',
     ],
   },
+  tenants: {
+    files: inFolder('packages/core/src/operations/restore', 'prefix-users'),
+    tests: ['packages/core/src/operations/restore/prefix-users.test.ts'],
+  },
   ranges: {
     files: inFolder('packages/core/src/storage/remote', 'remote-read read-pieces'),
     tests: ['packages/core/src/storage/remote/*.test.ts'],

@@ -67,8 +67,13 @@ const PASSED: [Scene, string][] = [
   [{ task: { to: { kind: 'snapshot', key: 'pin' } }, deltas: [{}] }, 'prod --revision 7 --timeline 2 --ssh'],
   [{ spec: { identityFile: '/own.txt' } }, '--identity-file /key.txt --identity-file /own.txt'],
   [{ authEnabled: true, spec: { tls: TLS } }, '--cacert /ca --cert /cert --key /key'],
-  [{ authEnabled: true, spec: { auth: AUTH } }, '--etcd-username reader --etcd-password-file /reader'],
+  [{ authEnabled: true, spec: { auth: AUTH } }, '--etcd-username reader --etcd-password-file /reader --yes'],
   [{ authEnabled: true, spec: { auth: AUTH, maintenanceAuth: { username: 'root' } } }, '--etcd-username root'],
+  [{ authEnabled: true, spec: { auth: AUTH }, task: { onlyPrefix: ['a'] } }, '--keep-password reader=/reader'],
+  [
+    { authEnabled: true, spec: { auth: AUTH }, task: { onlyPrefix: ['a'], passwordHashes: { reader: 'the hash' } } },
+    '--etcd-password-file /reader --yes',
+  ],
   [{ shell: 'sudo -u backup' }, 'sudo -u backup etcd-ops recover cluster'],
 ];
 

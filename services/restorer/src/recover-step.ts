@@ -52,6 +52,7 @@ export function recoverStep(
     ...(hasOtherMembers ? ['--initial-cluster', task.initialCluster] : []),
     ...storeFlags(task, access),
     ...(restored.full.manifest.authEnabled === false ? [] : loginFlags(access.spec)),
+    ...(restored.full.manifest.authEnabled === true ? keptLoginFlags(task, access.spec) : []),
   ];
   const { shell = '' } = access;
   const composeCommand = COMPOSE_SHELL.exec(shell)?.[1];
@@ -111,4 +112,14 @@ function loginFlags({ auth, maintenanceAuth: user = auth, tls }: ClusterSpec): s
       ? { cacert: tls?.caFile, cert: tls?.certFile, key: tls?.keyFile }
       : { etcdUsername: user.username, etcdPasswordFile: user.passwordFile },
   );
+}
+
+/** A restore of prefixes withholds the password that the recovery logs in with, unless it is given again. */
+function keptLoginFlags(
+  { onlyPrefix, passwordHashes = {} }: RestoreTask,
+  { auth, maintenanceAuth: user = auth }: ClusterSpec,
+): string[] {
+  if (onlyPrefix === undefined || user?.passwordFile === undefined || Object.hasOwn(passwordHashes, user.username))
+    return [];
+  return restoreFlagWords({ keepPassword: [`${user.username}=${user.passwordFile}`] });
 }
