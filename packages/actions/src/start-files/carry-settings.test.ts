@@ -192,3 +192,25 @@ test('a damaged configuration is read or refused, and never crashes', () => {
     }
   }
 });
+
+test.each([
+  ['advertise-client-urls: https://10.0.0.1:2379', 'cert-file'],
+  ['advertise-client-urls: http://10.0.0.1:2379\nlisten-client-urls: https://10.0.0.1:2379', 'cert-file'],
+  ['listen-metrics-urls: https://10.0.0.1:2381', 'cert-file'],
+  ['listen-client-http-urls: https://10.0.0.1:2382', 'cert-file'],
+  ['listen-peer-urls: https://10.0.0.1:2380', 'peer-cert-file'],
+])('a member with http peers and "%s" gets a %s', (lines, flag) => {
+  const initialCluster = parseInitialCluster('m1=http://10.0.0.1:2380');
+  const members = [{ spec: initialCluster[0]!, dataDir: '/var/lib/etcd' }];
+  const certificates = (sections: string): Record<string, string> => {
+    const memberConfig = scratch.file('config');
+    writeFileSync(memberConfig, `initial-advertise-peer-urls: http://10.0.0.1:2380\n${lines}\n${sections}`);
+    const [start] = planStart({ initialCluster, token: 't', members, etcdVersion: '3.5' }, { memberConfig });
+    return Object.fromEntries(etcdFlags(start!).filter(([name]) => name.endsWith('cert-file')));
+  };
+  const both = (files: string): string => `client-transport-security: ${files}\npeer-transport-security: ${files}`;
+  const assumed = { [flag]: expect.stringMatching(/^\/etc\/kubernetes\/pki\/etcd\//) };
+  expect(certificates(both('{ cert-file: /own.crt, key-file: /own.key }'))).toEqual({ [flag]: '/own.crt' });
+  expect(certificates('')).toEqual(assumed);
+  expect(certificates(both('{ cert-file: /own.crt, key-file: $KEY }'))).toEqual(assumed);
+});

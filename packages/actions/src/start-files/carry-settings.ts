@@ -105,32 +105,36 @@ function applyMemberConfig(
     start.advertiseClientUrls = advertised;
     start.listenClientUrls = urls('listen-client-urls') ?? start.listenClientUrls;
   }
-  if (!isSecure([...start.listenClientUrls, ...start.advertiseClientUrls])) start.clientTls = undefined;
+  const isElsewhere = (name: string): boolean =>
+    HOST_BOUND_FLAGS.includes(name) && !isSameHost && !urls(name)!.every((url) => ANY_HOST.test(url));
+  // etcd serves metrics and HTTP with the certificate for clients, and needs the one for peers to dial the other members too.
+  const furtherUrls = HOST_BOUND_FLAGS.flatMap((name) => (flags.has(name) && !isElsewhere(name) ? urls(name)! : []));
+  const peerUrls = start.initialCluster.split(',').map((entry) => entry.slice(entry.indexOf('=') + 1));
+  const isClientSecure = isSecure([...start.listenClientUrls, ...start.advertiseClientUrls, ...furtherUrls]);
+  const isPeerSecure = isSecure([...start.listenPeerUrls, ...start.advertisePeerUrls, ...peerUrls]);
   // If the configuration has its own certificates for clients or peers, they replace the planned ones.
-  const hasOwnTls = (prefix: string, used: readonly string[]): boolean =>
+  const hasOwnTls = (prefix: string): boolean =>
     !given.certificates &&
-    isSecure(used) &&
-    (flags.has(`${prefix}cert-file`) || typedValue('boolean', flags.get(`${prefix}auto-tls`) ?? '') === true);
+    ((flags.has(`${prefix}cert-file`) && flags.has(`${prefix}key-file`)) ||
+      typedValue('boolean', flags.get(`${prefix}auto-tls`) ?? '') === true);
   const ownTls = {
-    'client-transport-security': hasOwnTls('', start.listenClientUrls),
-    'peer-transport-security': hasOwnTls('peer-', start.listenPeerUrls),
+    'client-transport-security': isClientSecure && hasOwnTls(''),
+    'peer-transport-security': isPeerSecure && hasOwnTls('peer-'),
   };
-  if (ownTls['client-transport-security']) start.clientTls = undefined;
-  if (ownTls['peer-transport-security']) start.peerTls = undefined;
+  if (!isClientSecure || ownTls['client-transport-security']) start.clientTls = undefined;
+  if (!isPeerSecure || ownTls['peer-transport-security']) start.peerTls = undefined;
   // The remaining settings. Those that identify a member were handled above. A setting with a `section` is a TLS setting.
-  const offered = [...flags].filter(([name, value]) => {
+  const offered = [...flags].filter(([name]) => {
     const section = ETCD_SETTINGS.get(name)?.section;
     if (MEMBER_FLAGS.has(name)) return false;
     if (section !== undefined) return ownTls[section];
-    const isElsewhere =
-      HOST_BOUND_FLAGS.includes(name) && !isSameHost && !value.split(',').every((url) => ANY_HOST.test(url));
-    if (isElsewhere) leftOut.push(name);
-    return !isElsewhere;
+    if (isElsewhere(name)) leftOut.push(name);
+    return !isElsewhere(name);
   });
   return { start, offered, leftOut };
 }
 
-export function isSecure(urls: readonly string[]): boolean {
+function isSecure(urls: readonly string[]): boolean {
   return urls.some((url) => /^(?:https|unixs):/.test(url));
 }
 

@@ -1,5 +1,5 @@
 import { EtcdOpsError, parseInitialCluster, type MemberSpec, type Remedy } from '@etcd-ops/core';
-import { carrySettings, isSecure } from './carry-settings.ts';
+import { carrySettings } from './carry-settings.ts';
 import { readMemberConfig, type MemberConfig } from './member-config.ts';
 import type { MemberStart, PlannedStart, TlsFiles } from './member-start.ts';
 import type { LearnedSettings } from './learn-settings.ts';
@@ -60,8 +60,9 @@ export function planStart(
       advertiseClientUrls,
       initialCluster,
       token: input.token,
-      clientTls: isSecure(advertiseClientUrls) ? tlsFiles('server', options) : undefined,
-      peerTls: isSecure(spec.peerUrls) ? tlsFiles('peer', options) : undefined,
+      // Only `carrySettings` knows the final URLs, and drops the certificates that they do not need.
+      clientTls: tlsFiles('server', options),
+      peerTls: tlsFiles('peer', options),
       etcdVersion: input.etcdVersion,
       owner: options.owner,
       state: input.state ?? 'new',
