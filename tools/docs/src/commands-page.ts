@@ -28,6 +28,8 @@ snapshot:
   max-backups: 480
 \`\`\`
 
+A few flags share a name with a setting of the daemon, but mean something else. For example, \`--cert\` is a client certificate for the daemon, and etcd's own certificate for \`restore --start-files\`. You can set such a flag only on the command line or under its command's name.
+
 The configuration file cannot contain passwords or \`--yes\`. Unknown keys and flags are rejected, and the error suggests the most similar valid name. [Your editor can autocomplete and validate the file](operations/naming.md#settings-in-an-editor).
 
 If you configure no etcd connection at all, etcd-ops uses etcdctl's environment variables and prints a note on standard error. These variables are \`ETCDCTL_ENDPOINTS\`, \`ETCDCTL_CACERT\`, \`ETCDCTL_CERT\`, \`ETCDCTL_KEY\`, \`ETCDCTL_USER\` and \`ETCDCTL_PASSWORD\`. They are not used if the repository contains backups of a cluster with different endpoints. This check requires the store to be reachable at start-up. Flags and \`ETCD_OPS_\` environment variables have no such requirement.

@@ -20,6 +20,7 @@ export const demoCommand = defineCommand({
       zh: '结束后保持运行，并给出可以尝试的命令',
     }),
     ui: boolean({
+      homonyms: ['ui'],
       en: 'open the web console instead, on a cluster with a day of history and an accidental deletion to undo',
       zh: '改为打开控制台：集群已有一天的历史，以及一次可撤销的误删',
     }),

@@ -53,12 +53,14 @@ export const exportFlags = {
   codec: choice(['none', 'gzip', 'zlib'], {
     value: 'codec',
     aliases: ['compression-policy'],
+    homonyms: ['compression-policy'],
     default: 'gzip',
     en: 'compression format',
     zh: '压缩方式',
   }),
   deltaBytes: bytes({
     aliases: ['delta-snapshot-memory-limit'],
+    homonyms: ['delta-snapshot-memory-limit'],
     default: 10 * 1024 * 1024,
     defaultText: { en: '10Mi', zh: '10Mi' },
     en: 'maximum size of the JSON in one delta; the other tools load a whole delta into memory',

@@ -65,6 +65,11 @@ export interface FlagSpec extends LocalizedText {
    */
   readonly lineOnly?: boolean;
   /**
+   * The names and aliases of this flag that also name a setting of the daemon with another meaning. An environment variable or a top-level
+   * key with such a name does not set this flag. The command line and the command's own section of the configuration file do.
+   */
+  readonly homonyms?: readonly string[];
+  /**
    * An exception to `lineOnly`. If this function returns true for a value, the command's section of the configuration file may set the flag
    * to that value.
    */

@@ -213,7 +213,8 @@ function parseSetting(setting: Setting, texts: readonly string[]): Setting {
 /** Returns the environment variables of a flag: first the variable for its name, then those for its aliases. */
 export function variablesOf({ name, flag }: NamedFlag): string[] {
   if (flag.lineOnly === true) return [];
-  return [name, ...(flag.aliases ?? []), ...(flag.settingNames ?? [])].map(variableName);
+  const names = [name, ...(flag.aliases ?? []), ...(flag.settingNames ?? [])];
+  return names.filter((one) => !flag.homonyms?.includes(one)).map(variableName);
 }
 
 /** Reports each pair of flags that are set although they cannot be combined, once. */

@@ -22,8 +22,13 @@ export function reachFlags(suggestedArgs: readonly string[], call = currentCall(
   const isRepeated = call.command.name === name && call.argument === action;
   const inherited = flagsOf({ flags: suggested.inherits({ action, isRepeated }) }).map((named) => named.name);
   const { isDaemon = false } = usesOfCall(call);
+  // In another command, a flag of such a name has a different meaning.
+  const homonyms = name === call.command.name ? [] : call.given.flatMap(({ named }) => named.flag.homonyms ?? []);
   const isWanted = (flag: string): boolean =>
-    inherited.includes(flag) && !suggestedArgs.includes(`--${flag}`) && (!isDaemon || PORTABLE_FLAGS.test(flag));
+    inherited.includes(flag) &&
+    !homonyms.includes(flag) &&
+    !suggestedArgs.includes(`--${flag}`) &&
+    (!isDaemon || PORTABLE_FLAGS.test(flag));
   return givenFlags(isWanted, call);
 }
 

@@ -37,19 +37,23 @@ const startFlags = {
   }),
   memberConfig: joinFlags.memberConfig,
   etcdImage: joinFlags.etcdImage,
+  // The saved settings of these names are a client's certificates, with which etcd cannot serve.
   cacert: file({
     section: 'member',
     aliases: ['ca-cert', 'trusted-ca-file'],
+    homonyms: ['cacert', 'ca-cert', 'trusted-ca-file'],
     en: 'path of the CA certificate on the nodes, for --start-files; restore itself does not connect to etcd',
     zh: '启动文件中的 CA 证书路径；恢复本身不连接 etcd',
   }),
   cert: file({
     section: 'member',
+    homonyms: ['cert'],
     en: 'path of the certificate on the nodes, for --start-files',
     zh: '启动文件中的证书路径',
   }),
   key: file({
     section: 'member',
+    homonyms: ['key'],
     en: 'path of the private key on the nodes, for --start-files',
     zh: '启动文件中的私钥路径',
   }),

@@ -118,7 +118,8 @@ export function parseConfigFile(
     const sectionEntries = [consumer.aliasOf ?? '', consumer.name].flatMap(
       (section) => reader.sections.get(section) ?? [],
     );
-    return [...top, ...sectionEntries].flatMap((setting) => {
+    const shared = top.filter((setting) => !flags.get(setting.name)?.flag.homonyms?.includes(setting.name));
+    return [...shared, ...sectionEntries].flatMap((setting) => {
       const named = setting.claimed ?? flags.get(setting.name);
       return named === undefined
         ? []
