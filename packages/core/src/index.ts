@@ -456,11 +456,15 @@ export {
   type WriterRecord,
 } from './repository/writers/writer-record.ts';
 export {
+  DEFAULT_CLUSTER_ID,
+  isDefaultMember,
+  membersBeforeSplit,
   membershipFields,
   nextMembership,
   readRecordedCluster,
   recordedCluster,
   recordedVoters,
+  votersAt,
   fallbackRecord,
   type RecordedCluster,
   type RecordedMember,

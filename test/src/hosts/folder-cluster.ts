@@ -41,7 +41,19 @@ export async function startFolderCluster(count: number) {
       await systemctl('stop');
       for (const folder of [dataDir, log]) rmSync(folder, { recursive: true, force: true });
     };
-    return { name, shell, endpoint, dataDir, keys: new Keys({ endpoint }), systemctl, loseDisk, isSilent: false };
+    const walDir = index === count - 1 ? log : undefined;
+    return {
+      name,
+      shell,
+      endpoint,
+      peer,
+      dataDir,
+      walDir,
+      keys: new Keys({ endpoint }),
+      systemctl,
+      loseDisk,
+      isSilent: false,
+    };
   });
   for (const host of hosts) await host.systemctl('start');
   const endpoints = hosts.map(({ endpoint }) => endpoint);
@@ -68,6 +80,7 @@ export async function startFolderCluster(count: number) {
   const kept = owned.move();
   return {
     hosts,
+    repository,
     async recover(
       action: HostAction,
       { cutAt, credentials = {}, ...request }: Request & { cutAt?: keyof typeof STEPS } = {},

@@ -1,4 +1,4 @@
-import { EtcdOpsError, openLosses, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
+import { EtcdOpsError, isDefaultMember, openLosses, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { AdvisedError, manual, runCommand } from '@etcd-ops/health/members';
@@ -11,6 +11,7 @@ import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
 import { combineFailures, isSameMember } from './member-host.ts';
 import { probePort } from './reach/dial-from-host.ts';
+import { liveMembers } from './split-cluster.ts';
 import { configuredMembers, findStandIns } from './stand-ins.ts';
 
 export interface AbsentMember {
@@ -41,15 +42,15 @@ export async function findHosts(
     return [
       ...given,
       ...(isRecordNewerThanBackups ? record.members : []),
-      ...site.hosts.flatMap(({ running }) => running?.members ?? []),
+      ...site.hosts.flatMap((host) => liveMembers(host) ?? []),
       ...(known.recorded?.members ?? []),
       // If a member has restarted without its data, the newest backups may list only that member. So add the members from before the data
       // loss.
-      ...(hasOpenLoss ? (known.recorded?.former ?? []) : []),
+      ...(hasOpenLoss ? (known.recorded?.former.filter((one) => !isDefaultMember(one)) ?? []) : []),
     ].filter(({ name }) => name !== '');
   };
   // The hosts' own `--initial-cluster` flags may be outdated, so they are used only if no other source lists the members.
-  const isConfigUsed = known.recorded === undefined && given.length === 0 && !site.hosts.some(({ running }) => running);
+  const isConfigUsed = known.recorded === undefined && given.length === 0 && !site.hosts.some(liveMembers);
   const initialClusterMembers = (): MemberSpec[] =>
     site.hosts
       .flatMap(({ etcd }) => etcd.flags.get('initial-cluster') ?? [])

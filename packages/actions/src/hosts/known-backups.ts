@@ -25,6 +25,8 @@ export interface KnownBackups {
   /** The cluster ids of all timelines in the backups, oldest first. */
   clusterIds: bigint[];
   writers: WriterEntry[];
+  /** The id that was recorded after the cluster was split. It is set if `recorded` has the members from before the split. */
+  splitId?: bigint;
 }
 
 /** Opens the backups for a recovery, and reads the members and cluster ids that they record. */

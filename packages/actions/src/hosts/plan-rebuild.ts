@@ -4,6 +4,7 @@ import {
   EtcdOpsError,
   isEtcdOpsError,
   makeScratch,
+  membersBeforeSplit,
   orError,
   parseInitialCluster,
   readDiskSpace,
@@ -34,6 +35,7 @@ import { fetchStatuses, probeQuorum, type ObservedState, type StepPlan } from '.
 import { judgeUnfinished, planResume, wasInUse } from './plan-resume.ts';
 import { planUndo } from './plan-undo.ts';
 import { requireUser } from './require-user.ts';
+import { beforeSplit, describeSplit, ownClusterIds, refuseSplitQuorum } from './split-cluster.ts';
 import { findStandIns, isUnused, refuseRunningOriginals } from './stand-ins.ts';
 
 /** The plan of a recovery over SSH. Disposing of the plan releases the locks on the hosts. */
@@ -57,10 +59,12 @@ export interface RebuildPlan extends ObservedState, StepPlan, KubernetesFacts, A
 export async function planRebuild(request: RebuildRequest, context: HostsContext): Promise<RebuildPlan> {
   await using opened = new AsyncDisposableStack();
   const site = opened.use(new HostSite(request, context));
-  const known = await readKnownBackups(context);
+  const stored = await readKnownBackups(context);
   // Connect to all hosts, and observe the state of the cluster.
   const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
-  await site.enter([...given, ...(known.recorded?.members ?? [])], new BlankHosts(known, request, context));
+  const recorded = (stored.recorded && (membersBeforeSplit(stored.recorded) ?? stored.recorded.members)) ?? [];
+  await site.enter([...given, ...recorded], new BlankHosts(stored, request, context));
+  const known = beforeSplit(stored, site.hosts);
   const absent = await findHosts(site, known, request, context.confirmStopped);
   const manifestWarnings = checkManifests(site.hosts);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));
@@ -185,8 +189,9 @@ async function planRecovery(
   // A stand-in that has never been used may have any cluster id.
   const withData = hosts.filter((host) => !standIns.hosts.includes(host) || !isUnused(host, statuses));
   if (request.allowOtherCluster !== true) {
-    refuseOtherCluster(withData, known.clusterIds, earlier);
+    for (const host of withData) refuseOtherCluster([host], ownClusterIds(host, known), earlier);
   }
+  refuseSplitQuorum(hosts, request);
   await refuseRunningOriginals(standIns);
   // A cluster that an earlier recovery has partly stopped may still have a quorum, but must be rebuilt anyway.
   const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
@@ -247,12 +252,13 @@ async function planRecovery(
     storeAsOf: context.storeAsOfMs === undefined ? undefined : new Date(context.storeAsOfMs).toISOString(),
   };
   const notes = restore?.plan.full.manifest.authEnabled === true ? await requireUser(observed, context) : [];
+  const split = describeSplit(hosts);
   return {
     record,
     steps: stepsLeft(action),
     isContinued,
     restore: restore && { ...restore, plan: forecast!.plan },
-    notes,
+    notes: split === undefined ? notes : [{ en: `${split.en}.`, zh: `${split.zh}。` }, ...notes],
   };
 }
 

@@ -7,6 +7,7 @@ import type { KnownBackups } from './known-backups.ts';
 import { isSameMember, type MemberHost } from './member-host.ts';
 import { parseNamedHost } from './reach/destinations.ts';
 import { probePort } from './reach/dial-from-host.ts';
+import { liveMembers } from './split-cluster.ts';
 
 /** A stand-in is a new host, at a new address, that replaces a lost member in a recovery. `replaced` are those lost members. */
 export interface StandIns {
@@ -52,9 +53,9 @@ export function findStandIns(
 }
 
 /** Returns the members that a host's etcd lists, or would list at its first start. */
-export function configuredMembers({ running, etcd }: MemberHost): MemberSpec[] {
-  const text = etcd.flags.get('initial-cluster');
-  return running?.members ?? (text === undefined ? [] : parseInitialCluster(text));
+export function configuredMembers(host: MemberHost): MemberSpec[] {
+  const text = host.etcd.flags.get('initial-cluster');
+  return liveMembers(host) ?? (text === undefined ? [] : parseInitialCluster(text));
 }
 
 /**

@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import {
+  DEFAULT_CLUSTER_ID,
   fallbackRecord,
+  membersBeforeSplit,
   membershipFields,
   nextMembership,
   recordedCluster,
+  votersAt,
   type RecordedMember,
 } from './recorded-cluster.ts';
 import type { WriterRecord } from './writer-record.ts';
@@ -59,4 +62,22 @@ test.for<[string, RecordedMember[], RecordedMember[], RecordedMember[] | undefin
 
 test('there is no fallback without a record', () => {
   expect(fallbackRecord(undefined)).toBeUndefined();
+});
+
+test('after a restore of the default member, exactly the members before it are known', () => {
+  const voters = [member(2), member(3), member(4)];
+  const alone = member(2, { id: 9n, peerUrls: ['http://localhost:2380'] });
+  const before = { members: [...voters, member(5, { isLearner: true })], former: [member(1)] };
+  const facts = { clusterId: 0xabn, timeline: 2, endpoints: [], localEndpoints: [] };
+  const split = { ...facts, ...nextMembership(before, [alone]) };
+  expect(membersBeforeSplit(split)).toEqual(voters);
+  expect([votersAt(1, split), votersAt(2, split)]).toEqual([voters, [alone]]);
+
+  const corrected = { ...facts, ...nextMembership(split, [member(2, { id: 9n })]) };
+  const names = membersBeforeSplit({ ...corrected, clusterId: DEFAULT_CLUSTER_ID })?.map(({ name }) => name);
+  expect(names).toEqual(['m3', 'm4', 'm2']);
+  // A cluster that has shrunk, or has grown from the default member, is not split.
+  expect(membersBeforeSplit(corrected)).toBeUndefined();
+  expect(membersBeforeSplit({ ...facts, ...before, clusterId: DEFAULT_CLUSTER_ID })).toBeUndefined();
+  expect(nextMembership(before, [member(2)]).former).toContainEqual(member(1));
 });

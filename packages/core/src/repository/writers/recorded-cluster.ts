@@ -71,6 +71,31 @@ export function recordedVoters({ members }: Pick<RecordedCluster, 'members'>): R
   return members.filter(({ name, isLearner }) => name !== '' && !isLearner);
 }
 
+/** The cluster id of an etcd that has the default peer URL and token. A restore without member flags writes it. */
+export const DEFAULT_CLUSTER_ID = 0xcdf818194e3a8c32n;
+
+/** Returns whether a member has only etcd's default peer URL, at which no other host can reach it. */
+export function isDefaultMember({ peerUrls }: { peerUrls: readonly string[] }): boolean {
+  return peerUrls.join() === 'http://localhost:2380';
+}
+
+/**
+ * If a restore without member flags has replaced the cluster by etcd's single default member, returns the members that the cluster had
+ * before. The cluster id still shows such a restore after the member's peer URL was corrected.
+ */
+export function membersBeforeSplit({ clusterId, members, former }: RecordedCluster): RecordedMember[] | undefined {
+  if (members.length !== 1 || !(clusterId === DEFAULT_CLUSTER_ID || isDefaultMember(members[0]!))) return undefined;
+  // If a member has moved, only its last address counts.
+  const byName = new Map([...former, ...members].filter((one) => !isDefaultMember(one)).map((one) => [one.name, one]));
+  return recordedVoters({ members: [...byName.values()] });
+}
+
+/** Returns the voting members of a timeline. The single member that a later split has left says nothing about that timeline. */
+export function votersAt(timeline: number, recorded: RecordedCluster): RecordedMember[] {
+  const before = timeline < recorded.timeline ? (membersBeforeSplit(recorded) ?? []) : [];
+  return before.length > 1 ? before : recordedVoters(recorded);
+}
+
 /**
  * Returns the record in which to look for fallback endpoints, or undefined if the cluster has only ever had one member.
  *
@@ -99,7 +124,10 @@ export function nextMembership(before: Membership | undefined, list: readonly Re
   const isGone = ({ id, name, peerUrls }: RecordedMember): boolean =>
     name !== '' &&
     !members.some((one) => one.id === id || (one.name !== '' && one.peerUrls.some((url) => peerUrls.includes(url))));
-  return { members, former: [...(before?.former ?? []), ...(before?.members ?? [])].filter(isGone).slice(-FORMER_MAX) };
+  const { members: last = [], former = [] } = before ?? {};
+  // If a whole cluster is gone at once, exactly its members are remembered, so that a recovery can bring that cluster back.
+  const isReplaced = last.length > 1 && last.every((one) => one.name === '' || isGone(one));
+  return { members, former: [...(isReplaced ? [] : former), ...last].filter(isGone).slice(-FORMER_MAX) };
 }
 
 /** Converts a member list to the corresponding fields of a writer record. */
