@@ -293,10 +293,15 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/actions/src/hosts',
         'plan-rebuild apply-rebuild find-hosts known-backups host-services replace-member build-data inspect/read-disk',
+        'split-cluster inspect/local-member',
       ),
       ...inFolder('packages/health/src/recovery', 'host-steps host-record'),
     ],
-    tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
+    tests: [
+      'packages/actions/src/hosts/*.test.ts',
+      'packages/actions/src/hosts/inspect/local-member.test.ts',
+      'test/src/hosts/hosts.quick.test.ts',
+    ],
   },
   members: {
     files: inFolder(

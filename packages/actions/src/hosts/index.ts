@@ -12,6 +12,8 @@
  * If all hosts were lost, `control-plane/` restores the control plane files to blank hosts, and `stand-ins.ts` lets hosts at new addresses
  * replace lost members.
  *
+ * `split-cluster.ts` finds the real members if each host runs a cluster of its own.
+ *
  * `replace-member.ts` runs `recover member` over SSH, and starts the replaced member with `join-host.ts`.
  *
  * Guarantees:
@@ -41,6 +43,7 @@ export { localShell } from './host-shell.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
 export { type EtcdContainer, inspectContainers } from './inspect/inspect-containers.ts';
 export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
+export { findLocalMember, type LocalMember } from './inspect/local-member.ts';
 export { parseAssignments } from './inspect/read-units.ts';
 export { describeHost, describeRebuild, planRebuild, rebuildWarnings, type RebuildPlan } from './plan-rebuild.ts';
 export { createConnector } from './reach/connect-host.ts';

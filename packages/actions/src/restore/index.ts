@@ -18,6 +18,7 @@ export { openStoppedMember } from './in-place/stopped-member.ts';
 export { swapMember } from './in-place/swap-member.ts';
 export {
   expandMemberPath,
+  memberList,
   type MemberPlan,
   planMemberDirectories,
   recordedMemberOptions,

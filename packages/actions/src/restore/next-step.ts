@@ -1,9 +1,13 @@
 import { type LocalizedText, shellLine } from '@etcd-ops/texts';
 
-/** Says what to do with the directories that a restore has written. */
+/**
+ * Says what to do with the directories that a restore has written.
+ * @param isCopy Whether a single default member was restored from the backups of a larger cluster.
+ */
 export function nextStep(
   members: readonly { member: string; dataDir: string }[],
   hasStartFiles: boolean,
+  isCopy = false,
 ): LocalizedText {
   if (hasStartFiles) {
     return {
@@ -18,6 +22,12 @@ export function nextStep(
     };
   }
   const flags = members.map(({ member, dataDir }) => shellLine(['--name', member, '--data-dir', dataDir])).join('');
+  if (isCopy) {
+    return {
+      en: `Next: start a standalone etcd with ${flags}\nDo not start a member of the cluster on this copy. To restore the cluster itself, see \`etcd-ops recover cluster -h\`.`,
+      zh: `下一步：启动一个独立的 etcd，并指定 ${flags}\n不要用这份副本启动集群的成员。要恢复集群本身，请参见 \`etcd-ops recover cluster -h\`。`,
+    };
+  }
   return {
     en: `Next: start etcd with its usual settings and ${flags}`,
     zh: `下一步：按平常的设置启动 etcd，并指定 ${flags}`,

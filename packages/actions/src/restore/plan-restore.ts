@@ -7,13 +7,14 @@ import {
   forecastDatabase,
   inspectStore,
   laterAuthChange,
+  membersBeforeSplit,
   outlastOutages,
   planRestore,
   planSafeBump,
   readClusterFacts,
   recordedCluster,
-  recordedVoters,
   requireIdentity,
+  votersAt,
   Warning,
   type DatabaseForecast,
   type ForecastOptions,
@@ -48,6 +49,8 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   freshness?: BackupFreshness;
   /** The voting members as last recorded for the restored timeline or, if none are recorded, the cluster's current voting members. */
   recordedMembers?: RecordedMember[] | undefined;
+  /** The members that the cluster had before a restore without member flags replaced it by a single member. */
+  splitMembers?: RecordedMember[] | undefined;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
   /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
@@ -151,7 +154,8 @@ async function planFromRepository(
     beforeDelete,
     origin: originOf(plan, writers),
     freshness: { ...measureFreshness(backups, plan, writerRecords), ...(copiedAt !== undefined && { copiedAt }) },
-    recordedMembers: recorded && recordedVoters(recorded),
+    recordedMembers: recorded && votersAt(plan.timeline, recorded),
+    splitMembers: recorded && membersBeforeSplit(recorded),
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),

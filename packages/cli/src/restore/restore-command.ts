@@ -22,8 +22,13 @@ export const restoreCommand = defineCommand({
   },
   flags: restoreFlags,
   help: {
-    flags: ['dataDir', 'time', 'snapshot', 'plan', 'initialCluster', 'allMembers', 'startFiles', 'safeBump'],
+    flags: ['dataDir', 'time', 'snapshot', 'plan', 'initialCluster', 'allMembers', 'safeBump'],
     instead: [
+      {
+        command: 'recover cluster',
+        en: 'to restore all members of a cluster on their hosts',
+        zh: '要在各主机上恢复集群的全部成员',
+      },
       {
         command: 'recover quorum',
         en: 'to keep the newest writes of a surviving member or disk',

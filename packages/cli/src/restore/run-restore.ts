@@ -14,13 +14,14 @@ import {
   type MemberPlan,
   type PlannedRestore,
 } from '@etcd-ops/actions/restore';
-import type { RestoreOptions as CoreRestoreOptions, Warning } from '@etcd-ops/core';
+import { isDefaultMember, type RestoreOptions as CoreRestoreOptions, type Warning } from '@etcd-ops/core';
 import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { asOfFlags } from '../options/as-of-option.ts';
 import { flagWords } from '../options/flag-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';
+import { requireMembers } from './require-members.ts';
 import { planSource } from './restore-source.ts';
 import { emitText } from '../output/emit.ts';
 import type { RestoreOptions } from './restore-flags.ts';
@@ -46,6 +47,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     );
     return emitFile(written, { ...planned, staleWatches }, output);
   }
+  await requireMembers(planned, options, signal);
   const { members, recordedClientUrls } = chooseMembers(planned, options);
   const plannedWithNotes = withMemberNotes(planned, members, options);
   // The code for start files is loaded only if needed. It imports the YAML library, which takes longer to load than a small restore takes
@@ -73,7 +75,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   );
   const startFiles = (await startFilesModule?.writeFiles(starts, options)) ?? [];
   emitReport(report, { ...plannedWithNotes, staleWatches }, { startFiles, output, verbose: options.verbose });
-  if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
+  const isCopy = (planned.recordedMembers?.length ?? 0) > 1 && members.initialCluster.every(isDefaultMember);
+  if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0, isCopy))}`);
 }
 
 /**

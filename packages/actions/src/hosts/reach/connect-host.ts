@@ -110,7 +110,7 @@ function cipherOptions(settings: string): string[] {
 }
 
 /** Returns whether a host is the local machine. A loopback address does not count, because it may be a forwarded port of another host. */
-function isThisMachine(host: string): boolean {
+export function isThisMachine(host: string): boolean {
   const own = Object.values(networkInterfaces()).flatMap((list = []) => list.filter(({ internal }) => !internal));
   return host === hostname() || own.some(({ address }) => address === host);
 }

@@ -107,7 +107,8 @@ async function rehearse({ host, scratch, s3, safe, machines }: HostStage): Promi
   const [dataDir, keyFile] = [scratch.file('rehearsed'), scratch.file('from-the-safe.txt')];
   await rm(dataDir, { recursive: true, force: true });
   await writeFile(keyFile, safe.recoveryKey, { mode: 0o600 });
-  requireSuccess(await host.run(['restore', '--data-dir', dataDir, '--initial-cluster-token', 'spare']));
+  const alone = ['--initial-cluster', 'default=http://localhost:2380', '--initial-cluster-token', 'spare'];
+  requireSuccess(await host.run(['restore', '--data-dir', dataDir, ...alone]));
   await using etcd = await startEtcd({ dataDir, name: 'default' });
   const { stderr } = await new UserShell(scratch.file('spare'), s3.variables).run(
     [
