@@ -73,7 +73,7 @@ function needsDefaultFile({ command, settings }: Call, uses: Uses): boolean {
   return (uses.repository ?? uses.etcd) !== undefined || uses.needsSavedReceivers === true;
 }
 
-function findDefaultFile(host: Host): string | undefined {
+export function findDefaultFile(host: Host): string | undefined {
   return Object.values(defaultConfigPaths(host)).find(isReadable);
 }
 

@@ -47,7 +47,9 @@ export async function readCall(
   const overridden = command.overrideSettings?.({ options, settings, words: call.words });
   const defaultPaths = Object.values(defaultConfigPaths(host));
   const file = call.saved && { ...call.saved, isDefault: defaultPaths.includes(resolve(call.saved.path)) };
-  return { ...call, kind: 'run', saved: file, settings, options: overridden ?? options, failureNote };
+  const readHostSettings: Call['readHostSettings'] = async (clusterName) =>
+    await (await import('./host-settings.ts')).readHostSettings(call, clusterName, host);
+  return { ...call, kind: 'run', saved: file, readHostSettings, settings, options: overridden ?? options, failureNote };
 }
 
 async function ignoresSavedHosts(call: Call, host: Host): Promise<boolean> {

@@ -41,6 +41,13 @@ export interface SavedSettings {
   daemonOptions(): CallOptions;
 }
 
+/** What `init` saved on a host that backs up a cluster. */
+export interface HostSettings {
+  readonly endpoints: readonly string[];
+  /** Whether a `recover` with the same settings as this call would find its ssh hosts in them. */
+  readonly hasSshHosts: boolean;
+}
+
 /** One invocation of a command, with its settings from flags, the environment and the configuration file. `readCall` builds it. */
 export interface Call {
   readonly command: Command;
@@ -57,6 +64,8 @@ export interface Call {
   readonly given: readonly GivenValue[];
   readonly environment: Environment;
   readonly saved: SavedSettings | undefined;
+  /** Reads what `init` saved on this machine for a cluster. `readCall` sets this field. */
+  readonly readHostSettings?: (clusterName: string) => Promise<HostSettings | undefined>;
   /** The options that are set, each with its source. */
   readonly settings: Settings;
   /** The value of each option, from its setting, a preset or its default. */

@@ -2,10 +2,7 @@ import { findLocalMember } from '@etcd-ops/actions/hosts';
 import { planMemberDirectories, type PlannedRestore } from '@etcd-ops/actions/restore';
 import { EtcdOpsError, type RecordedMember } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { currentCall, type SavedSettings } from '../options/call.ts';
-import { recoverCommand } from '../recover/recover-command.ts';
-import { readSavedSettings } from '../settings/saved-settings.ts';
-import { defaultConfigPaths, isReadable, serviceFolders } from '../settings/service-folders.ts';
+import { currentCall } from '../options/call.ts';
 import { describeChoices } from './member-choices.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 
@@ -22,10 +19,9 @@ export async function refuseAmbiguous(
   signal: AbortSignal,
 ): Promise<void> {
   const { dataDir } = planMemberDirectories(options).members[0]!;
-  const saved = await readHostSettings(options);
-  const savedEndpoints = saved && (saved.daemonOptions().endpoints ?? ['127.0.0.1:2379']);
+  const saved = await currentCall()?.readHostSettings?.(options.clusterName);
   const root = currentCall()?.environment['ETCD_OPS_SYSTEM_ROOT'];
-  const local = await findLocalMember({ members, dataDir, savedEndpoints, root, signal });
+  const local = await findLocalMember({ members, dataDir, savedEndpoints: saved?.endpoints, root, signal });
   // The target of a mirror is never a member of the backed-up cluster.
   const mayBeMeant = local.isSetUpAsMember && options.dataDir !== undefined && options.forMirror === undefined;
   if (local.directory !== 'own' && !mayBeMeant) return;
@@ -36,32 +32,11 @@ export async function refuseAmbiguous(
     local.directory === 'own'
       ? { en: `${dataDir} is the data directory of one of them`, zh: ` ${dataDir} 是其中一个成员的数据目录` }
       : { en: 'this host is one of them', zh: '本机是其中之一' };
-  const hasSavedHosts = saved?.path === currentCall()?.saved?.path && saved?.values.some(({ key }) => key === 'ssh');
   throw new EtcdOpsError('USAGE', {
     message: {
       en: `The cluster has the members ${names.join(', ')}, and ${where.en}. Without --initial-cluster, this restore would create a separate cluster of one member`,
       zh: `集群的成员有 ${names.join('、')}，而${where.zh}。没有 --initial-cluster 时，本次恢复会生成一个只有一个成员的独立集群`,
     },
-    remedy: await describeChoices(local, planned, { ...options, dataDir }, hasSavedHosts === true),
+    remedy: await describeChoices(local, planned, { ...options, dataDir }, saved?.hasSshHosts === true),
   });
-}
-
-/**
- * Returns the settings that `init` saved on a host that backs up this cluster, as `recover` reads them. The default file also counts if
- * the restore does not use it, because it reads a copy of the backups.
- */
-async function readHostSettings({ clusterName }: RestoreOptions): Promise<SavedSettings | undefined> {
-  const call = currentCall();
-  if (call === undefined) return undefined;
-  const { environment, commands, saved: used } = call;
-  const defaults = Object.values(defaultConfigPaths({ environment, service: serviceFolders(environment) }));
-  for (const path of [used?.path, defaults.find(isReadable)].filter((one) => one !== undefined)) {
-    try {
-      const { saved } = await readSavedSettings(path, recoverCommand, commands);
-      if (saved.role === 'host' && saved.daemonOptions().clusterName === clusterName) return saved;
-    } catch {
-      // A mistake in settings that the restore does not need must not stop it.
-    }
-  }
-  return undefined;
 }

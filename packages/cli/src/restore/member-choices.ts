@@ -4,13 +4,13 @@ import { resolve } from 'node:path';
 import type { LocalMember } from '@etcd-ops/actions/hosts';
 import { memberList, type PlannedRestore } from '@etcd-ops/actions/restore';
 import { PLAIN_SURFACE, type Remedy } from '@etcd-ops/core';
+import { currentCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { flagWords } from '../options/flag-words.ts';
 import { memberFlags } from '../options/member-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { givenFlags } from '../output/reach-flags.ts';
-import { recoverFlags } from '../recover/recover-flags.ts';
 import { chosenStoreSpec } from '../store/chosen-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { restoreFlags, type RestoreOptions } from './restore-flags.ts';
@@ -50,6 +50,7 @@ export async function describeChoices(
 }
 
 async function recoverWords(options: Options, hasSavedHosts: boolean): Promise<string[]> {
+  const recoverFlags = currentCall()?.commands.find(({ name }) => name === 'recover')?.flags ?? {};
   // The flags about members are left out, because `recover` reads each host's own settings.
   const shared = namesOf(recoverFlags).filter((name) => !inSection('member').includes(name));
   if (options.destination === undefined) {
