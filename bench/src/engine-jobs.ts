@@ -145,7 +145,8 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
           ],
           prepare: async () => {
             await mkdir(spool, { recursive: true });
-            if (!existsSync(proof)) await timedRun([...restoreCommand(data, tools, proof), '--keep-history=all']);
+            if (!existsSync(proof))
+              await timedRun([...restoreCommand(data, tools, proof), '--no-bump', '--keep-history=all']);
           },
         },
       ],

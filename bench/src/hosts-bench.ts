@@ -100,7 +100,7 @@ for (let run = 1; run <= Number(values.runs); run++) {
   for (const [name, all] of Object.entries(runs)) {
     console.log(`run ${run}, ${name}: away ${seconds(all.at(-1)!.awayMs)}, whole ${seconds(all.at(-1)!.wallMs)}`);
   }
-  restores.push(await timedRun(ops('restore', '--safe-bump', '--data-dir', RESTORED)));
+  restores.push(await timedRun(ops('restore', '--data-dir', RESTORED)));
   rmSync(RESTORED, { recursive: true });
 }
 const middle = (name: keyof typeof runs, field: 'awayMs' | 'wallMs'): number =>

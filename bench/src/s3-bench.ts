@@ -158,7 +158,7 @@ async function startSource(): Promise<LiveEtcd> {
   const data = await makeData(scratch, shape);
   const source = ['--bucket', data.bucket, '--cluster-name', data.cluster];
   // By default, a restore leaves out the history that does not fit the quota of a new etcd.
-  await timedRun([program, 'restore', ...source, '--data-dir', dataDir, '--keep-history', 'all']);
+  await timedRun([program, 'restore', ...source, '--data-dir', dataDir, '--no-bump', '--keep-history', 'all']);
   await rm(data.bucket, { recursive: true });
   console.log(`a database of ${(await stat(database)).size} B, with ${shape.keys} keys in ${fullRows} rows`);
   return await LiveEtcd.start(dataDir, QUOTA_BYTES);

@@ -42,8 +42,6 @@ spec:
             - ensure
             - --yes
             - --allow-new
-            # API servers and other clients may have seen later revisions than the backup has. Bumping the revision makes them reload.
-            - --safe-bump
             - --data-dir=/var/lib/etcd/data
             - --storage-provider=S3
             - --bucket=etcd-backups

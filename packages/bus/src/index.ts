@@ -244,7 +244,7 @@ export {
   type BackupFreshness,
   type RestoreChosen,
 } from './messages/restore-chosen.ts';
-export { restoreTaskSchema, versionOfRestore, type RestoreTask } from './messages/tasks/restore-task.ts';
+export { RESTORE_TASK_VERSION, restoreTaskSchema, type RestoreTask } from './messages/tasks/restore-task.ts';
 export {
   snapshotAnswerSchema,
   snapshotRequestSchema,

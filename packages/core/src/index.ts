@@ -223,7 +223,6 @@ export { explainFullDisk, isDiskFull, makeScratch, type ScratchDirectory } from 
 export { isArchived } from './base/unavailable-object.ts';
 export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {
-  refusePartialBump,
   restoreAround,
   restorePlanned,
   type RestoreAroundReport,

@@ -66,7 +66,7 @@ export class Operator {
     });
   }
 
-  /** Requests a restore, like `nats req etcdops.restore`. */
+  /** Requests a restore, like `nats req etcdops.restore`. The revision is not bumped, so that it can be compared with the original's. */
   async restore(request: {
     revision?: number;
     dataDir: string;
@@ -75,7 +75,12 @@ export class Operator {
   }): Promise<TaskResult> {
     return await this.#runTask('restore', async () => {
       return (
-        await callApi(this.#bus, 'restore', { cluster: this.#cluster, ...request }, { answer: restoreAnswerSchema })
+        await callApi(
+          this.#bus,
+          'restore',
+          { cluster: this.#cluster, bump: false, ...request },
+          { answer: restoreAnswerSchema },
+        )
       ).id;
     });
   }

@@ -131,8 +131,9 @@ export const restoreBodySchema = z.strictObject({
     ),
   isWatched: z
     .boolean()
+    .exactOptional()
     .describe(
-      'Bumps the revision of the restored cluster above every revision that clients have seen. Set this field if clients remember revisions, as Kubernetes does',
+      'By default, the revision of the restored cluster is bumped above every revision that clients have seen. With false, it is not bumped',
     ),
 });
 export type RestoreBody = z.infer<typeof restoreBodySchema>;

@@ -29,7 +29,7 @@ export function restoreFlagWords(request: RestoreCommandRequest): string[] {
   const { fromFile, skipHashCheck, fromVersion } = request;
   const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;
   // Drop the fields that only choose a restorer service and its output. `etcd-ops restore` has no flags for these fields.
-  const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
+  const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, bump, ...options } = rest;
   const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
   return [
     ...flagsToWords({
@@ -39,6 +39,7 @@ export function restoreFlagWords(request: RestoreCommandRequest): string[] {
       fromVersion,
       revision,
       timeline,
+      noBump: bump === false,
       ...options,
       ...leaseUnknownTtl,
     }),

@@ -191,8 +191,6 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   leaseTtlsUnknown: ({ count, seconds }) =>
     `备份中没有 ${count} 个租约的 TTL：按 ${seconds} 秒处理，届时若没有客户端续期，其 key 就会过期。可用 --lease-unknown-ttl 另行设置。`,
   leaseSearchFailed: ({ key, problem }) => `无法在 ${key} 中查找租约的 TTL：${problem}`,
-  alarmsRestored: ({ alarms }) =>
-    `备份中有告警 ${alarms.join('、')}：执行 \`etcdctl alarm disarm\` 之前，新集群拒绝写入，/health 也会失败。--clear-alarms 可清除告警。`,
   historyCutToSize: (facts) =>
     `${droppedHistory(facts)}，以使数据库保持备份所示的大小：备份没有记录集群在该 revision 时压缩到了何处。${STILL_IN_BACKUPS}`,
   historyCutToQuota: (facts) => `${droppedHistory(facts)}，否则配额之内没有可供写入的空间。${STILL_IN_BACKUPS}`,
@@ -203,19 +201,14 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   diskTooSmall: ({ path, neededBytes, freeBytes }) =>
     `恢复约需 ${megabytes(neededBytes)}，而 ${path} 所在的磁盘只有 ${megabytes(freeBytes)} 可用。请腾出空间，或指定其他磁盘上的目录。`,
   temporaryFilesLeft: ({ path, problem }) => `无法删除 ${path} 旁的临时文件：${problem}`,
-  sameRevisionForOthers: ({ ask }) => `其他成员都必须恢复到相同的 revision：${ask}，即使届时已有更新的备份。`,
   formerName: ({ former, cluster }) => `这些是 ${former} 的备份：其目录被复制或改名为 ${cluster}。`,
   plannedByNames: () => '仅依据对象名称：尚未读取任何对象。',
   logEndTorn: ({ path, rule }) => `${path}：最后一条记录未写完整（${rule}）；etcd 会将其截掉`,
   raftSnapshotDamaged: ({ path, rule }) => `${path} 已损坏（${rule}）；etcd 会改用前一个`,
   hashNotChecked: () => '未校验哈希，只检查了文件的结构。',
-  staleWatches: ({ flags }) =>
-    `revision 会回退，仍在 watch 旧 etcd 的客户端将保留原有状态并漏掉新的写入。请重启所有客户端，或在恢复时加上 ${flags}。`,
   nothingReplaced: ({ path }) => `${path} 中原本没有数据。请确认它就是 etcd 的数据目录。`,
   replacesNewerData: ({ revision }) =>
     `旧数据已到 revision ${revision}，而备份中还没有它。若所需的写入尚待运行中的守护进程上传，请在下一次增量备份后重新恢复。`,
-  sameFileForOthers: ({ hasLog, ask }) =>
-    `其他成员都必须从同一${hasLog ? '文件和日志' : '文件'}恢复到相同的 revision：${ask}`,
   logMissing: () => `文件旁没有日志：${WITHOUT_LOG}`,
   logEmpty: ({ walDir }) => `${walDir} 中没有日志：${WITHOUT_LOG}`,
   logUnusable: ({ problem }) => `无法使用文件旁的日志（${problem}）：${WITHOUT_LOG}`,
@@ -228,7 +221,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   logAuthChangesLost: ({ count }) => `日志中有 ${count} 处用户或角色的更改无法应用：请检查。`,
   sizeUncertain: ({ problem }) => `数据库大小只是估计值，因为无法读取所需的备份：${problem}`,
   metaPageInvalid: () => '两个 meta 页中有一个无效：某次提交被中断。etcd 仍能打开该文件。',
-  alarmHeld: ({ alarm, member }) => `其中有成员 ${member} 的告警 ${alarm}；\`restore --clear-alarms\` 可清除告警。`,
+  alarmHeld: ({ alarm, member }) => `其中有成员 ${member} 的告警 ${alarm}；恢复时会将其清除。`,
   logRecordTorn: ({ path, offset, rule }) =>
     `${path}：第 ${offset} 字节处的最后一条记录未写完整（${rule}）；etcd 会将其截掉。`,
   v2WritesInLog: ({ count }) =>

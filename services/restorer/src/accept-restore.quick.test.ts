@@ -83,17 +83,16 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
           expect.stringContaining('recover cluster --cluster-name test --revision 3 --timeline 1 --ssh m1.invalid,'),
         ],
       });
-      const { expiresAt, dataDirs } = readSummary('restore', summary);
+      const { expiresAt, dataDirs, clusterId, bumped } = readSummary('restore', summary);
       expect((Date.parse(expiresAt!) - Date.now()) / 3_600_000).toBeCloseTo(72, 0);
+      expect(clusterId).not.toBe(old.toString(16));
       const folder = dirname(dataDirs![0]!);
       expect(readdirSync(folder)).toEqual([...NAMES, 'start']);
       for (const name of NAMES) {
         const settings = readFileSync(join(folder, 'start', name, 'etcd.env'), 'utf8');
         expect(settings).toContain(`http://${name}.invalid:12379`);
-        const { clusterId } = computeMembership(parseInitialCluster(PEERS), /TOKEN="?([\w-]+)/.exec(settings)![1]!);
-        expect(clusterId).not.toBe(old);
         expect(await inspectDataDir({ dataDir: join(folder, name) })).toMatchObject({
-          facts: { clusterId, revision: 3 },
+          facts: { clusterId: BigInt(`0x${clusterId}`), revision: bumped!.revision },
         });
       }
     }
@@ -114,6 +113,24 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     expect(await plan({ dataDir, ...advised })).toMatchObject({ initialCluster: PEERS, warnings: [] });
   });
 
+  test('one member gets the requests for the others, which give the same cluster, and no relative time', async () => {
+    const fields = { name: 'm1', initialCluster: PEERS, dataDir: at('each/m1'), leases: 'drop' };
+    const relative = { cluster: 'test', ...fields, time: '1s' };
+    expect(
+      await acceptRestore(restoreRequestSchema.parse(relative), patientHost(), new AbortController().signal, relative),
+    ).toMatchObject({
+      state: 'failed',
+      error: { code: 'USAGE', remedy: expect.stringContaining('nats req etcdops.restore') },
+    });
+    const first = readSummary('restore', (await send({ ...fields, wait: true })).summary!);
+    expect(first).toMatchObject({ bumped: { revision: 1e10 }, otherMembers: [{ name: 'm2' }, { name: 'm3' }] });
+    const printed = JSON.parse(first.otherMembers![0]!.command.split("'")[1]!) as object;
+    expect((await send({ ...printed, wait: true })).summary).toMatchObject({
+      clusterId: first.clusterId,
+      dataDirs: [at('each/m2')],
+    });
+  });
+
   test.for<[string, () => object]>([
     ['TARGET_OCCUPIED', () => ({ dataDir: at('taken/m2') })],
     ['TARGET_OCCUPIED', () => ({ walDir: at('taken/m2') })],
@@ -121,7 +138,6 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     ['TARGET_OCCUPIED', () => ({ allMembers: true, startFiles: at('taken') })],
     ['REVISION_NOT_RESTORABLE', () => ({ revision: 9_999 })],
     ['REVISION_NOT_RESTORABLE', () => ({ allMembers: true, beforeDelete: 'a' })],
-    ['MEMBER_ALONE', () => ({ name: 'm1', initialCluster: PEERS, safeBump: true })],
   ])('the first reply has its id and the failure %s, and so has the job (%#)', async ([code, fields], { signal }) => {
     const reply = await accept({ dataDir: at('refused/x'), ...fields() }, patientHost());
     expect(reply).toMatchObject({
@@ -317,7 +333,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     }
     // A restorer of 0.5 would ignore the refusal, and run a restore whose reply has said that it failed.
     const refused = await preflightRestore(request, hostOf(failing('NO_BACKUP')), signal);
-    expect(refused.task).toMatchObject({ version: 7, refusal: { code: 'NO_BACKUP' } });
+    expect(refused.task).toMatchObject({ version: 8, refusal: { code: 'NO_BACKUP' } });
     await expect(accept({ allMembers: true }, hosts[1])).rejects.toMatchObject({ code: 'STORE_FAILED' });
   });
 });

@@ -13,9 +13,11 @@ import { isEtcdOpsError, monotonicMs, stretched, type Clock } from '@etcd-ops/co
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import { specOf } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
-import { MEMBERS_MS_MAX, preflightRestore } from './preflight-restore.ts';
+import { MEMBERS_MS_MAX, preflightRestore, type TypedRestoreRequest } from './preflight-restore.ts';
 import { isPending, readJob } from './read-job.ts';
 import { findFirstJob } from './repeated-restore.ts';
+import { isFields } from './replies/loose-fields.ts';
+import { typedZoneOf } from './replies/reply-times.ts';
 import { choicesOf, errorOfFailure, REQUEST_SURFACE } from './request-errors.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { recordRefusal, RestoreRecord } from './restore-record.ts';
@@ -47,13 +49,13 @@ export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
  * If planning fails, the task is still queued, with the error in `refusal`. Clients poll the job id, and expect to find the error in the
  * job, in the task history and in the notifications.
  * @param signal Aborted when the time for the reply has run out.
- * @param zone The time zone in which the user gave the time. Later replies show their times in this zone.
+ * @param body The request as it was sent. Later replies show their times in the zone in which its time was typed.
  */
 export async function acceptRestore(
   request: RestoreRequest,
   host: RequestHost & { memory: Pick<ProgressMemory, 'of'> },
   signal: AbortSignal,
-  zone?: string,
+  body?: unknown,
 ): Promise<RestoreAnswer> {
   const { context, memory } = host;
   const { clock, logger } = context;
@@ -88,8 +90,9 @@ export async function acceptRestore(
   specOf(context, request.cluster);
   let checked: Awaited<ReturnType<typeof preflightRestore>>;
   try {
-    await record.begin(request, zone, signal);
-    checked = await preflightAfterFirstFull(request, host, record, signal);
+    await record.begin(request, typedZoneOf(body), signal);
+    const typedTime = isFields(body) && typeof body['time'] === 'string' ? body['time'] : undefined;
+    checked = await preflightAfterFirstFull({ ...request, typedTime }, host, record, signal);
     // Check again for a repeated request, because another instance of this service may have received the same request meanwhile. If both
     // instances still queue a task, NATS drops the second task as a duplicate.
     const concurrentAnswer = await replyIfRepeated();
@@ -138,7 +141,7 @@ function buildReply(
 
 /** Right after a fleet starts, the first full snapshot may not exist yet, so a request with `wait` also waits for that snapshot. */
 async function preflightAfterFirstFull(
-  request: RestoreRequest,
+  request: TypedRestoreRequest,
   host: RequestHost,
   record: RestoreRecord,
   signal: AbortSignal,

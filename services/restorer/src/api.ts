@@ -29,7 +29,6 @@ import { answerPlan } from './plan-of-request.ts';
 import { isAccepted } from './read-job.ts';
 import { answerStatus } from './read-status.ts';
 import { readLooseFields } from './replies/loose-fields.ts';
-import { typedZoneOf } from './replies/reply-times.ts';
 import { readShortStatus } from './replies/short-status.ts';
 import { recordRefusal } from './restore-record.ts';
 import { warnOfRunningCluster } from './running-cluster.ts';
@@ -90,8 +89,7 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
       answer: restoreAnswerSchema,
       timeoutOf: restoreTimeoutMs,
       concurrentMax: RESTORE_REQUESTS_MAX,
-      handler: (request, { signal, body }) =>
-        acceptRestore(request, { context, settings, ...parts }, signal, typedZoneOf(body)),
+      handler: (request, { signal, body }) => acceptRestore(request, { context, settings, ...parts }, signal, body),
       onInvalid: (text, { message }) => recordRefusal(readLooseFields(text), message, context),
     }),
     apiEndpoint({

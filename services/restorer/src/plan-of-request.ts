@@ -8,7 +8,7 @@ import type { IdentityLoader, ServiceContext } from '@etcd-ops/service-kit';
 import { READ_FLUSH_MS } from '@etcd-ops/actions/moment';
 import { specOf } from './accept-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
-import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
+import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets } from './restore-plan.ts';
 import { settleRequest, taskOfRequest } from './restore-request.ts';
 import { assertBelowRoots } from './restore-roots.ts';
 import type { RestorerSettings } from './settings.ts';
@@ -84,7 +84,10 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
   await using planned = await planRequestedMoment(request, host, { signal, flushMs: READ_FLUSH_MS });
   if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);
   const taskPlan = task && (await planTask(task, planned, { isHere, isPreview: true }));
-  const forecast = await forecastRestore(planned, { members: isHere ? task?.dataDirs : [], signal });
+  const forecast = await forecastRestore(taskPlan?.planned ?? planned, {
+    members: isHere ? task?.dataDirs : [],
+    signal,
+  });
   const { plan } = forecast;
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
   return {
@@ -99,7 +102,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
     ...(isHere && { host: hostname() }),
     ...(task && { initialCluster: task.initialCluster }),
     ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
-    ...describeWatches(planned),
+    ...(taskPlan !== undefined && taskPlan.otherMembers.length > 0 && { otherMembers: taskPlan.otherMembers }),
     ...sendWarnings([...warnings, ...(taskPlan?.warnings ?? [])]),
   };
 }

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
 import { forecastRestore } from '@etcd-ops/actions/restore';
-import { failureOf, isLocalFailure, versionOfRestore, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
+import { failureOf, isLocalFailure, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { Semaphore, stretched, type ErrorCode, EtcdOpsError, isEtcdOpsError, type Warning } from '@etcd-ops/core';
 import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
 import { needsRecordedMembers } from './request-members.ts';
-import { assertTargetsAllowed, planTask, refuseTakenTargets, describeWatches } from './restore-plan.ts';
+import { assertTargetsAllowed, planTask, refuseTakenTargets } from './restore-plan.ts';
 
 /** The time limit for planning. `nats req` waits 5 s by default, and the caller must get its job id even if the store is slow. */
 const PLAN_MS_MAX = 2_000;
@@ -31,6 +31,9 @@ const ERRORS_ON_EVERY_HOST: readonly ErrorCode[] = [
 /** Errors that result from this host's disks and keys. They do not refuse the request, because another host may run the task. */
 const HOST_ERRORS: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
 
+/** A request, with its time as the user typed it. */
+export type TypedRestoreRequest = RestoreRequest & { typedTime?: string | undefined };
+
 /**
  * Plans a restore before it is queued, so that the first reply can report mistakes.
  * - If planning finds an error that the worker would certainly hit too, the error is stored in the task's `refusal` field.
@@ -41,7 +44,7 @@ const HOST_ERRORS: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 
  * @throws EtcdOpsError The errors of `checkedTask`, and the store's error if the members cannot be read from the backups.
  */
 export async function preflightRestore(
-  request: RestoreRequest,
+  { typedTime, ...request }: TypedRestoreRequest,
   host: RequestHost,
   stop: AbortSignal,
   id?: string,
@@ -79,15 +82,14 @@ export async function preflightRestore(
       hasMembers = true;
       await checkTargets();
     }
-    const taskWarnings = (await planTask(task, planned, { isHere })).warnings;
-    const watchNotes = Object.values(describeWatches(planned));
-    warnings = [...forFirstReply([...planned.plan.warnings, ...taskWarnings]), ...watchNotes];
+    const taskWarnings = (await planTask(task, planned, { isHere, typedTime })).warnings;
+    warnings = forFirstReply([...planned.plan.warnings, ...taskWarnings]);
     // Skip the warnings about Kubernetes objects. They may require reading the whole full snapshot, and the restore's result includes them
     // anyway.
     const { objects: _, ...withoutObjects } = planned;
     const members = isHere ? task.dataDirs : [];
     const forecast = await FORECAST_SLOTS.run(() => forecastRestore(withoutObjects, { members, signal }), signal);
-    warnings = [...forFirstReply([...forecast.plan.warnings, ...taskWarnings]), ...watchNotes];
+    warnings = forFirstReply([...forecast.plan.warnings, ...taskWarnings]);
   };
   // The longer limit applies only for as long as the members are still unknown.
   const failAtDeadline = async (): Promise<never> => {
@@ -121,8 +123,7 @@ export async function preflightRestore(
     }
     // The worker would certainly hit the same error, so the task is queued as refused.
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ERRORS_ON_EVERY_HOST.includes(error.code))) {
-      const refused = { ...task, refusal: failureOf(error) };
-      return { task: { ...refused, version: versionOfRestore(refused) }, warnings };
+      return { task: { ...task, refusal: failureOf(error) }, warnings };
     }
     // Planning did not finish. Without the members, there is no task that could be queued anyway.
     if (!hasMembers) throw error;

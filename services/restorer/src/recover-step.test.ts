@@ -83,7 +83,7 @@ test.for(PASSED)('with %j, the command has %s', ([scene, words]) => {
 
 test('each option of a request is passed on, or has a reason not to be', () => {
   const reasons = {
-    'every recovery does it': 'safeBump markCompacted clearAlarms',
+    'every recovery does it': 'bump safeBump markCompacted clearAlarms',
     'the hosts decide': 'dataDirs target startFiles startDataDir clientUrls etcdImage cacert cert key',
     'it does not change the data of a revision': 'allowOlder verify maxFetchers',
     'a new one keeps old members out': 'token',

@@ -78,8 +78,8 @@ export function recoverStep(
 }
 
 function stateFlags(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {
-  // `recover cluster` always applies these three options, so they are omitted.
-  const { safeBump: _, markCompacted: __, clearAlarms: ___, ...changes } = pickChanges(task);
+  // `recover cluster` always bumps the revision and clears the alarms, so it has no flags for these options.
+  const { bump: _, safeBump: __, markCompacted: ___, clearAlarms: ____, ...changes } = pickChanges(task);
   // Name the exact full snapshot if no deltas were applied, because two full snapshots of the same revision may have different users and
   // leases.
   const isExactSnapshot = task.to.kind === 'snapshot' && deltas.length === 0;

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import {
   checkRestore,
+  otherMemberRestores,
   otherMembersWarnings,
+  refuseRelativeTime,
   planClusterRestore,
-  sameRevisionWarnings,
-  planTerm,
   TERM_FALLS,
-  staleWatchesWarning,
+  withBumpFor,
   type FormatOptions,
   type MemberPlan,
   type PlannedRestore,
@@ -24,6 +24,7 @@ import {
   refuseOccupiedMember,
   type Warning,
 } from '@etcd-ops/core';
+import { formatMemberRequest } from './member-request.ts';
 import { REQUEST_SURFACE, usage } from './request-errors.ts';
 import { assertBelowRoots } from './restore-roots.ts';
 
@@ -39,7 +40,11 @@ export interface RestoreSource {
 
 /** The members, warnings and start files of a restore task. Start files hold the configuration with which a restored member starts. */
 export interface TaskPlan {
+  /** The plan, with the revision bump for these members. */
+  planned: PlannedRestore;
   members: MemberPlan;
+  /** The requests that restore the remaining members. */
+  otherMembers: { name: string; command: string }[];
   warnings: Warning[];
   /** True if the requested members differ from the members that are recorded in the backups. */
   hasOtherMembers: boolean;
@@ -52,21 +57,13 @@ export interface TaskPlan {
 /** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
 const formatAsFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
 
-/** Returns the note about outdated watches after the restore. It is a separate field, as in the JSON output of `etcd-ops restore`. */
-export function describeWatches(planned: PlannedRestore): { staleWatches?: string } {
-  const warning = staleWatchesWarning(planned, formatAsFields);
-  return warning === undefined ? {} : { staleWatches: warning.text };
-}
-
 /** Resolves the requested point in time to a revision and the backups that restore it, as `etcd-ops restore` does. */
 export async function planMoment(
   wanted: WantedRestore & { cluster: string; destination?: string },
   { store, identities, bus }: RestoreSource,
   { flushMs, ...context }: { signal: AbortSignal; nowMs?: number; flushMs?: number | undefined },
 ): Promise<PlannedRestore> {
-  // A safe revision bump depends on the cluster's highest revision. For a bump, therefore upload all captured changes, and not only those
-  // up to the restored point in time.
-  const flush = { upTo: wanted.safeBump === true ? undefined : wanted.to, timeoutMs: flushMs, signal: context.signal };
+  const flush = { upTo: wanted.to, timeoutMs: flushMs, signal: context.signal };
   // Do not wait for the upload when reading a secondary store, which receives new deltas only with the next copy task.
   const unstored = bus && wanted.destination === undefined ? await flushEvents(bus, wanted.cluster, flush) : undefined;
   const inventory = await readInventory(store, wanted.cluster, { signal: context.signal });
@@ -78,21 +75,23 @@ export async function planMoment(
 
 /**
  * Completes a restore plan with the same checks, warnings and start files as `etcd-ops restore`. It is used for the first reply to a
- * restore request, for `etcdops.plan`, and by the worker. `isPreview` marks a dry run, which checks neither the decryption key nor the
- * revision bump.
+ * restore request, for `etcdops.plan`, and by the worker. `isPreview` marks a dry run, which does not check the decryption key.
+ * @param typedTime The time as it was typed in the request.
  * @param isHere True if the restore uses the directories and decryption keys of this process, so that they can be checked.
  */
 export async function planTask(
   task: RestoreTask,
-  planned: PlannedRestore,
-  { isHere, isPreview = false }: { isHere: boolean; isPreview?: boolean },
+  given: PlannedRestore,
+  { isHere, isPreview = false, typedTime }: { isHere: boolean; isPreview?: boolean; typedTime?: string | undefined },
 ): Promise<TaskPlan> {
   const members = toMemberPlan(task);
   const isSnapshotFile = task.snapshotFile === true;
+  const planned = withBumpFor(given, isSnapshotFile ? 'file' : { ...members, dataDirs: members.members });
+  const format = formatMemberRequest(task);
+  if (!isSnapshotFile) refuseRelativeTime(typedTime, { planned, members }, format);
   await checkRestore(planned, members, {
     directories: isHere && !isSnapshotFile,
     identity: isHere && !isPreview,
-    bump: !isPreview,
   });
   if (isHere) await refuseTakenTargets(task);
   const chosenMembers = {
@@ -103,14 +102,14 @@ export async function planTask(
   // A snapshot file needs no member check, because its members are set when the file itself is restored.
   const memberWarnings = isSnapshotFile ? [] : otherMembersWarnings(planned, members, chosenMembers, formatAsFields);
   // A snapshot file cannot carry a raised Raft term, so it always gets that warning.
-  const termWarnings = isSnapshotFile
-    ? [TERM_FALLS]
-    : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
+  const termWarnings = isSnapshotFile ? [TERM_FALLS] : [];
   const { starts = [], notes = [] } =
     task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task, REQUEST_SURFACE);
   return {
+    planned,
     members,
-    warnings: [...sameRevisionWarnings(planned, members, formatAsFields), ...memberWarnings, ...termWarnings],
+    otherMembers: isSnapshotFile ? [] : otherMemberRestores(planned, members, format),
+    warnings: [...memberWarnings, ...termWarnings],
     hasOtherMembers: memberWarnings.length > 0,
     startTexts: starts.map((start) => renderStartFiles(start, task.etcdImage)),
     startNotes: notes.map(({ en }) => en),

@@ -59,6 +59,7 @@ describe('taskOfRequest', () => {
     ['a file of all members', { dataDir: '/r/x', snapshotFile: true, allMembers: true }],
     ['peer URLs of another member', { dataDir: '/r/x', initialAdvertisePeerUrls: 'http://a:1' }],
     ['no directory', {}],
+    ['history that the bump would compact', { dataDir: '/r/x', keepHistory: 'all' }],
     ['two kinds of directories', { dataDir: '/r/x', dataDirs: [{ member: 'a', dataDir: '/r/y' }] }],
     ['one directory for several members', { dataDir: '/r/x', initialCluster: 'a=http://a:1,b=http://b:1' }],
     ['members that cannot be read', { dataDir: '/r/x', initialCluster: 'nonsense' }],
@@ -66,17 +67,7 @@ describe('taskOfRequest', () => {
     expect(() => task(request)).toThrow(expect.objectContaining({ code: 'USAGE' }));
   });
 
-  it('keeps start files and SHA-256 from workers that would skip them', () => {
-    for (const words of [{ allMembers: true }, { startFiles: '/r/s' }, { verify: 'sha256' }]) {
-      expect(task({ dataDir: '/r/x', ...words }).version).toBe(6);
-    }
-    expect(task({ dataDir: '/r/x', wait: true, name: 'default', revision: '7@2' })).toMatchObject({
-      version: 1,
-      to: { revision: 7, timeline: 2 },
-    });
-  });
-
-  it('accepts every option of the request, and uses version 2 where an older worker would do something else', () => {
+  it('accepts every option of the request, in a task that no older worker runs', () => {
     const options = {
       target: '3.5',
       destination: 'far',
@@ -90,16 +81,13 @@ describe('taskOfRequest', () => {
     };
     const made = task({ dataDir: '/r/x', ...options, leaseUnknownTtl: '1m30s', startWithin: '2m' });
     expect(made).toMatchObject({
-      version: 2,
+      version: 8,
       ...options,
       leaseUnknownTtlSeconds: 90,
       startBefore: '1970-01-01T00:02:00.000Z',
     });
     expect(restoreTaskSchema.parse(made)).toEqual(made);
-    expect(task({ dataDir: '/r/x', target: '3.5', leaseUnknownTtl: '1m30s' }).version).toBe(1);
-    for (const words of [{ safeBump: true }, { leases: 'drop' }, { beforeDelete: 'k' }, { timeline: 2 }]) {
-      expect(task({ dataDir: '/r/x', ...words }).version).toBe(2);
-    }
+    expect(task({ dataDir: '/r/x', revision: '7@2' })).toMatchObject({ version: 8, to: { revision: 7, timeline: 2 } });
   });
 
   it.each([

@@ -1,12 +1,12 @@
-import { settleChanges } from '@etcd-ops/actions/restore';
+import { refuseCompactedHistory, settleChanges } from '@etcd-ops/actions/restore';
 import {
+  RESTORE_TASK_VERSION,
   restoreOptionsShape,
   type RestoreRequest,
   type RestoreTarget,
   type RestoreTask,
   type VerifyRequest,
   type VerifyTask,
-  versionOfRestore,
 } from '@etcd-ops/bus';
 import { durationMs } from '@etcd-ops/core';
 import { usage } from './request-errors.ts';
@@ -123,7 +123,8 @@ export function taskOfRequest(
   const { cluster, pool = 'any' } = request;
   const { to, options } = settleRequest(request);
   const startWithinMs = request.startWithin === undefined ? START_WITHIN_MS : durationMs(request.startWithin)!;
-  const task: Omit<RestoreTask, 'version'> = {
+  return {
+    version: RESTORE_TASK_VERSION,
     id,
     kind: 'restore',
     cluster,
@@ -135,7 +136,6 @@ export function taskOfRequest(
     ...options,
     ...members,
   };
-  return { version: versionOfRestore(task), ...task };
 }
 
 /** Returns the point in time and the options of a request, without its directories. Throws USAGE if options exclude each other. */
@@ -143,6 +143,7 @@ export function settleRequest(request: RestoreRequest): { to: RestoreTarget; opt
   const to = targetOfRequest(request);
   // `settleChanges` checks that the options can be combined, and determines this value.
   const { leaseUnknownTtlSeconds } = settleChanges(request);
+  refuseCompactedHistory(request);
   const options: TaskOptions = {};
   for (const name of COPIED_OPTIONS) if (request[name] !== undefined) Object.assign(options, { [name]: request[name] });
   return { to, options: { ...options, ...(leaseUnknownTtlSeconds === undefined ? {} : { leaseUnknownTtlSeconds }) } };

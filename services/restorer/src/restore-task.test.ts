@@ -74,9 +74,10 @@ test('each member gets the moment, the cluster and the places of its request, an
   expect(readdirSync(dir.file('root'))).toEqual([]);
 
   await restore([second, first]);
-  const { clusterId, members } = computeMembership(parseInitialCluster(initialCluster), 'own');
-  for (const target of [first, second]) {
-    const memberId = members.find(({ name }) => name === target.member)!.id;
-    expect(await inspectDataDir(target)).toMatchObject({ facts: { clusterId, memberId, revision: 103 } });
-  }
+  const states = await Promise.all([first, second].map((target) => inspectDataDir(target)));
+  const [one, other] = states.flatMap((state) => (state.kind === 'healthy' ? state.facts : []));
+  expect(one).toMatchObject({ revision: 103, members: 2 });
+  expect(other).toMatchObject({ revision: 103, clusterId: one!.clusterId });
+  expect(other!.memberId).not.toBe(one!.memberId);
+  expect(one!.clusterId).not.toBe(computeMembership(parseInitialCluster(initialCluster), 'own').clusterId);
 });

@@ -23,7 +23,6 @@ import {
   planTask,
   SNAPSHOT_NAME,
   startDirectoriesOf,
-  describeWatches,
   type RestoreSource,
   type TaskPlan,
 } from './restore-plan.ts';
@@ -105,12 +104,13 @@ async function finishRestore(
 }
 
 /** Explains how to start etcd on the restored files. It is used if the reply has no `steps`. */
-function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan): string {
+function describeNext(task: RestoreTask, { members, otherMembers, hasOtherMembers }: TaskPlan): string {
   const { cluster, dataDirs, startFiles, startDataDir } = task;
   if (task.snapshotFile === true) {
     return `Next: pass ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
   }
   const steps = [nextStep(dataDirs, startFiles !== undefined).en];
+  if (otherMembers.length > 0) steps.push('Restore the other members with the requests in the field "otherMembers".');
   if (hasOtherMembers && members.initialCluster.length === 1) {
     steps.push(
       `The restored data is for a single-member cluster. If you copy it to several hosts, each host forms a separate cluster. To restore all members of ${cluster}, set "allMembers":true.`,
@@ -170,9 +170,10 @@ async function restoreInto(
       bytesFetched: report.bytesFetched,
       databaseBytes: report.databaseBytes,
       dataDirs: task.dataDirs.map(({ dataDir }) => dataDir),
+      ...(task.snapshotFile !== true && { clusterId: report.clusterId.toString(16) }),
       leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
       ...describeChosen({ ...report, beforeDelete, freshness }),
-      ...describeWatches(planned),
+      ...(taskPlan.otherMembers.length > 0 && { otherMembers: taskPlan.otherMembers }),
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
       ...(startFiles.length > 0 && { startFiles, startNotes }),
@@ -205,7 +206,11 @@ async function restoreInto(
     id: task.id,
     signal,
     restore: async (dataDir) =>
-      await applyClusterRestore(planned, { ...clusterOptions, dataDirs: [{ member, dataDir }] }, context),
+      await applyClusterRestore(
+        planned,
+        { ...clusterOptions, dataDirs: [{ member, dataDir }], isForFile: true },
+        context,
+      ),
     resultOf: (report, written) => ({
       ...buildSummary(report),
       ...defineSummary('restore', { file: { path, ...written } }),

@@ -159,7 +159,7 @@ test('the example for Talos has the flags of the one for kubeadm, and each of it
 
 test('the ensure example raises the revision, so that watchers notice the restore', () => {
   const [ensure] = pods.find(({ file }) => file === 'etcd-with-ensure.yaml')!.spec.initContainers!;
-  expect(ensure!.args).toContain('--safe-bump');
+  expect(ensure!.args).not.toContain('--no-bump');
 });
 
 test('Prometheus gives the targets the job label that the alert rules use', () => {

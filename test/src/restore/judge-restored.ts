@@ -85,6 +85,7 @@ async function restore(
     'restore',
     `--bucket=${bucket}`,
     `--cluster-name=${cluster}`,
+    '--no-bump',
     ...flags,
     `--revision=${revision}`,
     '--output=json',

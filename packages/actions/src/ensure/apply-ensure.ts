@@ -10,27 +10,21 @@ import {
   Warning,
   type DataDirState,
   type MovedAside,
-  type RestoreAroundReport,
   raisedTerm,
   skimLog,
 } from '@etcd-ops/core';
 import { planDirectoryRestore } from '../recover/restore-directory.ts';
 import { v2Warnings } from '../restore/applications/v2-warning.ts';
-import { applyClusterRestore } from '../restore/apply-restore.ts';
+import { applyClusterRestore, type AppliedRestore } from '../restore/apply-restore.ts';
 import { describeRestore, isNote } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
-import { asFlags } from '../restore/member-warnings.ts';
-import { staleWatchesWarning } from '../restore/stale-watches.ts';
 import type { EnsureResult } from './ensure-result.ts';
 import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
 import { inventoryOf, type EnsureContext, type EnsureRestore, type EnsureStep } from './plan-ensure.ts';
 
 /** The plan of `ensure`, together with the results of the restore, if there was one. */
-export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundReport } & Pick<
-    PlannedRestore,
-    'freshness'
-  >;
+export type Ensured = EnsureStep & { movedTo: string[]; report?: AppliedRestore } & Pick<PlannedRestore, 'freshness'>;
 
 /**
  * Carries out the plan of `etcd-ops ensure`, which checks a member's data directory before etcd starts. If the plan requires a restore, the
@@ -86,9 +80,6 @@ async function restore(
   // The term is raised only for a single member, because members that are restored separately would choose different terms.
   const raftTerm = destination.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
   const report = await applyClusterRestore(planned, { ...destination, raftTerm }, { signal, onProgress });
-  // After a restore to an earlier state, clients may resume their watches at a future revision.
-  const stale = wanted.to.kind === 'latest' ? undefined : staleWatchesWarning(planned, asFlags);
-  if (stale !== undefined) report.warnings.push(stale);
   return { report, freshness: planned.freshness };
 }
 

@@ -164,7 +164,7 @@ test('a separate log moves aside with its data, and back with it', async () => {
   expect((await ensure('sound', { dataDir, walDir })).movedTo.map(filesOf)).toEqual(old);
   expect(await ensure('sound', { dataDir, walDir })).toMatchObject({
     action: 'left',
-    state: { facts: { revision: 5 } },
+    state: { facts: { revision: expect.toSatisfy((revision: number) => revision > 1e10) as number } },
   });
 });
 
@@ -186,8 +186,9 @@ test('a named backup is restored in place of the newest state, also by all membe
   const { key: snapshot, revision } = stores.get('sound')!.inventory.timelines[0]!.fulls[0]!;
   for (const [folder, request] of Object.entries({ alone: {}, several: { ...SEVERAL, allMembersLost: true } })) {
     const dataDir = volume.file(folder);
-    await ensure('sound', { ...request, snapshot, dataDir });
-    expect(await inspectDataDir({ dataDir })).toMatchObject({ facts: { revision } });
+    const { report } = await ensure('sound', { ...request, snapshot, dataDir });
+    expect(report?.revision).toBe(revision);
+    expect(await inspectDataDir({ dataDir })).toMatchObject({ facts: { revision: report!.bumped!.revision } });
   }
   expect(revision).toBeLessThan(5);
 });

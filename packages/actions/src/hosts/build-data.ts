@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  computeMembership,
   isEtcdOpsError,
   newWarnings,
   orError,
-  planSafeBump,
   RECEIPT_NAME,
   targetOfVersion,
   RESTORED_TERM,
@@ -18,17 +18,12 @@ import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
 import type { PlannedRestore } from '../restore/plan-restore.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
+import { planBump } from '../restore/revision-bump.ts';
 import type { BuiltData } from './copy-data.ts';
 import { localShell, runScript } from './host-shell.ts';
 import type { HostsContext } from './hosts-request.ts';
 import type { MemberHost } from './member-host.ts';
 import type { RebuildPlan } from './plan-rebuild.ts';
-
-/**
- * The revision bump for a restore from a snapshot file. It is large, because the file does not show what revision the cluster reached
- * later. OpenShift's restore uses the same value.
- */
-const BUMP_OF_FILES = 1_000_000_000;
 
 /** Returns the local folder that holds the copy of a host's old data directory. */
 export function copyOf(host: MemberHost, { hosts }: RebuildPlan, scratch: string): string {
@@ -59,11 +54,9 @@ export async function buildData(
   const restore = (mayUseDisks ? await planNewestDisk(plan, scratch, opened, context) : undefined) ?? plan.restore!;
   const { timeline, revision } = restore.plan;
   // Clients may have seen the restored revision, the running cluster's revision, or the bumped revision of an earlier recovery.
-  const highestSeen = Math.max(revision, liveRevision, site.record?.raisedTo ?? 0);
-  const safeRevision = inventory
-    ? planSafeBump(inventory, { revision: highestSeen, nowMs: Date.now() }).revision
-    : highestSeen + BUMP_OF_FILES;
-  const raisedTo = Math.max(safeRevision, restore.bumped?.revision ?? 0);
+  const highestSeen = Math.max(liveRevision, site.record?.raisedTo ?? 0);
+  const safe = planBump({ ...restore, changes: { safeBump: true }, captured: inventory, highestSeen }, Date.now());
+  const raisedTo = Math.max(safe.bumped!.revision, restore.bumped?.revision ?? 0);
   // During an etcd upgrade, the cluster version is the lowest version among the members.
   const [target] = hosts.flatMap(({ disk }) => targetOfVersion(disk.version ?? '') ?? []).toSorted();
   const dataDir = join(scratch, 'new');
@@ -71,12 +64,14 @@ export async function buildData(
     {
       ...restore,
       wanted: { ...restore.wanted, target },
-      changes: { ...restore.changes, bumpRevision: raisedTo - revision },
+      changes: { ...restore.changes, safeBump: false, bumpRevision: raisedTo - revision },
     },
     {
       dataDirs: [{ member: members[0]!.name, dataDir }],
       initialCluster: members,
       token,
+      // The token is new, and the progress record on the hosts identifies the cluster by it.
+      membership: computeMembership(members, token),
       // The new cluster token gives the cluster a new id, so the raft term can start over.
       raftTerm: RESTORED_TERM,
       // This local file needs no fsync, because each host syncs the copy that it receives.

@@ -279,7 +279,6 @@ async function planBackups(
   const resumedState = isContinued && request.wanted.to.kind === 'time' ? site.record?.state : undefined;
   const wanted = {
     ...request.wanted,
-    clearAlarms: true,
     ...(resumedState && { to: { kind: 'revision' as const, ...resumedState } }),
   };
   const plan = () => planClusterRestore(wanted, { backups, signal, onProgress, isPreview: request.isPreview });

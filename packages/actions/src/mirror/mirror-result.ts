@@ -43,7 +43,7 @@ const clientChangesSchema = z.object({
   ),
   leases: count.describe('number of leases that are no longer renewed'),
   leaseSecondsMin: count.optional().describe('the shortest TTL of those leases'),
-  isKubernetes: z.boolean().describe('true: restore with --safe-bump instead'),
+  isKubernetes: z.boolean().describe('true: restore a backup instead'),
 });
 /** What clients have to change when they switch from a mirror's source cluster to its target cluster. */
 export type ClientChanges = z.infer<typeof clientChangesSchema>;

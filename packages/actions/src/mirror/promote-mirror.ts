@@ -4,7 +4,7 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 import { unstoredWarnings } from '../moment/unstored-changes.ts';
 import { readBackupWriters, writerOf } from '../restore/backup-origin.ts';
-import { isNewestState } from '../restore/stale-watches.ts';
+import { isNewestState } from '../restore/newest-state.ts';
 import { awaitPromotion } from './await-promotion.ts';
 import { changeRequests, hasBegun, storedTimelines, type LoadedMirror, type MirrorBackups } from './mirror-context.ts';
 import type { MirrorRequest } from './mirror-request.ts';

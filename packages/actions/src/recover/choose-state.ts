@@ -37,7 +37,7 @@ export async function chooseNewestState(
   const settings = await ofBackups?.readSettings?.();
   const restore = await planDirectoryRestore(
     found,
-    { ...wanted, to: { kind: 'latest' }, clearAlarms: true },
+    { ...wanted, to: { kind: 'latest' } },
     { inventory: inventoryOf(backups), settings, signal, onProgress },
   );
   return { restore: opened.use(restore), notes };

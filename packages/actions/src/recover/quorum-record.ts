@@ -11,6 +11,8 @@ const recordSchema = z.object({
   /** The initial cluster token, which all members of the new cluster must share. */
   token: z.string(),
   initialCluster: z.string(),
+  /** The cluster ID in hex, if restorer services have derived it. Otherwise it follows from the token. */
+  clusterId: z.string().optional(),
   /** The revision that is restored, and its timeline. */
   timeline: z.number(),
   revision: z.number(),
@@ -74,6 +76,12 @@ export function membersWithoutData(record: QuorumRecord): string[] {
   return names.filter((name) => !existsSync(madeFor(record, name)));
 }
 
-export function clusterIdOf({ initialCluster, token }: Pick<QuorumRecord, 'initialCluster' | 'token'>): bigint {
-  return computeMembership(parseInitialCluster(initialCluster), token).clusterId;
+export function clusterIdOf({
+  initialCluster,
+  token,
+  clusterId,
+}: Pick<QuorumRecord, 'initialCluster' | 'token' | 'clusterId'>): bigint {
+  return clusterId === undefined
+    ? computeMembership(parseInitialCluster(initialCluster), token).clusterId
+    : BigInt(`0x${clusterId}`);
 }

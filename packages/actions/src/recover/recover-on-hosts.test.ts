@@ -82,7 +82,7 @@ test('each restorer makes the data of its own member, and all get the same state
   const { record, onHosts } = await fleet.recover({ timeline: 2, history, dataDir: '/new/{name}' });
   expect(fleet.plans).toEqual([{ cluster: 'test', timeline: 2, safeBump: true, ...history }]);
   const state = { cluster: 'test', timeline: 2, revision: 50, bumpRevision: 1_000, markCompacted: true };
-  const common = { ...state, ...history, clearAlarms: true, initialCluster: INITIAL_CLUSTER, token: record.token };
+  const common = { ...state, ...history, initialCluster: INITIAL_CLUSTER, token: record.token };
   expect(fleet.requests).toEqual([
     { ...common, pool: 'm1', dataDirs: [{ member: 'm1', dataDir: '/new/m1' }] },
     { ...common, pool: 'b', dataDirs: [{ member: 'm2', dataDir: '/new/m2' }] },

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { awaitJob, callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
+import { readSummary, awaitJob, callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
 import {
+  computeMembership,
   finishKilledRestore,
   isEtcdOpsError,
   makeDirectories,
@@ -110,6 +111,7 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
     dataDirs,
     initialCluster,
     token,
+    membership: computeMembership(initialCluster, token),
     raftTerm: RESTORED_TERM,
     receipt: {
       id: token,
@@ -190,7 +192,7 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
     if (ids === undefined) await save({ requested });
     const accepted = ids ?? (await Promise.all(onHostsResult(plan, false, record).members.map(ask)));
     await save({ requested: { ...requested, ids: accepted } });
-    await awaitRestores(bus, accepted, context);
+    record = { ...record, ...(await awaitRestores(bus, accepted, context)) };
   } catch (error) {
     // After a failure, the next run sends new requests. If only the wait was cancelled, the next run waits for the same jobs.
     if (!isEtcdOpsError(error, 'CANCELLED')) await save({ requested });
@@ -201,25 +203,29 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
   return { record, onHosts: onHostsResult(plan, false, record) };
 }
 
-/** Waits for the restore jobs on the members' hosts, and reports their combined progress. Throws the error of the first that fails. */
+/**
+ * Waits for the restore jobs on the members' hosts, reports their combined progress, and returns the cluster ID that the restorers have
+ * derived. Throws the error of the first job that fails.
+ */
 async function awaitRestores(
   bus: Bus,
   ids: readonly string[],
   { signal, onRestoreProgress }: QuorumContext,
-): Promise<void> {
+): Promise<Pick<QuorumRecord, 'clusterId'>> {
   const shares = ids.map(() => ({ done: 0, total: 0 }));
   const sum = (field: 'done' | 'total'): number => shares.reduce((all, share) => all + share[field], 0);
-  await Promise.all(
-    ids.map(async (id, index) => {
-      await awaitJob(bus, id, {
+  const [summary = {}] = await Promise.all(
+    ids.map((id, index) =>
+      awaitJob(bus, id, {
         signal,
         onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => {
           shares[index] = { done: bytesDone, total: bytesTotal };
           onRestoreProgress?.(phase, sum('done'), sum('total'));
         },
-      });
-    }),
+      }),
+    ),
   );
+  return { clusterId: readSummary('restore', summary).clusterId };
 }
 
 /** Writes one script for each host beside the record of the recovery, and returns the instructions for running them. */

@@ -1,7 +1,8 @@
-import { planSafeBump, type Inventory, type MemberSettings } from '@etcd-ops/core';
+import type { Inventory, MemberSettings } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
 import type { RestoreContext, WantedRestore } from '../restore/restore-request.ts';
+import { planBump } from '../restore/revision-bump.ts';
 import { hasNewerUsers, isNewerThanBackups, type BackupsEnd, type DirectoryState } from './directory-states.ts';
 import { DIRECTORY_TEXTS } from './directory-texts.ts';
 
@@ -17,23 +18,19 @@ export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' |
  * damaged, and was rebuilt into a temporary file. The output still names the data directory, not the temporary file.
  */
 export async function planDirectoryRestore(
-  { dataDir, database, revision, salvage }: DirectoryState,
-  { safeBump, ...wanted }: WantedRestore,
+  { dataDir, database, salvage }: DirectoryState,
+  wanted: WantedRestore,
   { inventory, settings, ...context }: DirectoryRestoreContext,
 ): Promise<PlannedRestore> {
-  const bump = safeBump === true &&
-    inventory !== undefined && {
-      bumpRevision: planSafeBump(inventory, { revision, nowMs: Date.now() }).by,
-      markCompacted: true,
-    };
   const planned = await planClusterRestore(
     // A member's own database has no trailing hash, unlike a salvaged snapshot file.
-    { ...wanted, ...bump, skipHashCheck: salvage === undefined },
+    { ...wanted, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
   );
   // Skip the check for objects that are encrypted with a key that Kubernetes no longer uses. A member's own data is the cluster's newest
   // state, so no encryption key can have been removed since that data was written.
-  return { ...planned, keyEvidence: { kind: 'none' } };
+  const withBackups = { ...planned, captured: inventory };
+  return { ...withBackups, ...planBump(withBackups, Date.now()), keyEvidence: { kind: 'none' } };
 }
 
 /** Returns the notes that say whether a data directory or the backups are used, with the revisions of both. */

@@ -29,7 +29,7 @@ export function storedHistory(
         await using planned = await planClusterRestore(
           {
             to: { kind: 'revision', timeline: newest.timeline, revision },
-            clearAlarms: true,
+            bump: false,
             ...(history !== undefined && { keepHistory: history }),
           },
           { backups, signal },

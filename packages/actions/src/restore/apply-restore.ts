@@ -5,13 +5,16 @@ import {
   outlastOutages,
   writeSnapshot,
   type RestoreAroundReport,
+  type SafeBump,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
 import { kubernetesWarnings } from './applications/kubernetes-warnings.ts';
 import { planTerm, TERM_FALLS } from './applications/raft-term.ts';
-import { withWarnings, type PlannedRestore } from './plan-restore.ts';
+import type { PlannedRestore } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
 import { giveMembersTo, missingParents, type Owner } from './owner.ts';
+import { restoredToken } from './restored-token.ts';
+import { withBumpFor } from './revision-bump.ts';
 import { runEngine, type RunOptions } from './run-engine.ts';
 
 /** The data directories to write, and the options that depend on their location. All directories are restored from the same backups. */
@@ -21,7 +24,13 @@ export type RestoreDestination = Pick<
 > & {
   /** The owner of the directories, and of the parents that are created for them. */
   owner?: Owner | undefined;
+  /** Set if the directory only serves to write a snapshot file. */
+  isForFile?: boolean | undefined;
 };
+
+/** The engine's report, and the calculation of the revision bump. */
+export type AppliedRestore = RestoreAroundReport & { safeBump?: SafeBump | undefined };
+
 type ApplyContext = Pick<RestoreContext, 'signal' | 'onProgress'>;
 
 /** The placeholder member that is written into a snapshot file. Restoring the file always replaces the membership. */
@@ -30,18 +39,28 @@ const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
 /**
  * Writes the data directories of a planned restore. The directories are created completely or not at all. The report includes the warnings
  * of the plan. If the store is unreachable, the restore waits for it, and reports the wait as a progress phase.
+ *
+ * Several members get a token that is derived from the given one, unless the caller fixes their IDs with `membership`.
  * @throws EtcdOpsError as `restorePlanned`.
  */
 export async function applyClusterRestore(
-  planned: PlannedRestore,
-  { receipt, owner, ...destination }: RestoreDestination,
+  given: PlannedRestore,
+  { receipt, owner, isForFile = false, ...destination }: RestoreDestination,
   { signal, onProgress }: ApplyContext = {},
-): Promise<RestoreAroundReport> {
+): Promise<AppliedRestore> {
+  // The bump is computed again, because the old cluster may have accepted writes while the plan waited for a confirmation.
+  const planned = withBumpFor(given, isForFile ? 'file' : destination);
   const { safeBump: _, ...changes } = planned.changes;
   const { target, skipHashCheck = false, maxFetchers, passwordHashes } = planned.wanted;
-  const { raftTerm, warnings: ofTerm } = planTerm(planned, destination);
+  const { initialCluster, lastKeys } = destination;
+  const token =
+    initialCluster.length > 1
+      ? restoredToken(destination.token, planned, { isMirrorTarget: lastKeys !== undefined })
+      : destination.token;
+  const ofTerm = isForFile ? [TERM_FALLS] : [];
   const withPlanWarnings = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
+    ...(planned.safeBump && { safeBump: planned.safeBump }),
     warnings: warningsAtStage(distinctWarnings(planned.plan.warnings, report.warnings, ofTerm), 'restored'),
   });
   const parents = missingParents(destination.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
@@ -49,7 +68,9 @@ export async function applyClusterRestore(
     runEngine(planned, {
       ...changes,
       ...destination,
-      raftTerm,
+      token,
+      raftTerm: planTerm(destination),
+      bumpRevision: planned.bumped?.by,
       target,
       skipHashCheck,
       passwordHashes,
@@ -70,15 +91,15 @@ export async function applyRestoreToFile(
   planned: PlannedRestore,
   path: string,
   context: ApplyContext = {},
-): Promise<{ file: WrittenSnapshot; report: RestoreAroundReport }> {
+): Promise<{ file: WrittenSnapshot; report: AppliedRestore }> {
   const { name } = FILE_MEMBER;
   return await writeSnapshot(path, {
     signal: context.signal,
     onProgress: (done) => context.onProgress?.('hash', done, 0),
     restore: async (dataDir) =>
       await applyClusterRestore(
-        withWarnings(planned, [TERM_FALLS]),
-        { dataDirs: [{ member: name, dataDir }], initialCluster: [FILE_MEMBER], token: name },
+        planned,
+        { dataDirs: [{ member: name, dataDir }], initialCluster: [FILE_MEMBER], token: name, isForFile: true },
         context,
       ),
   });

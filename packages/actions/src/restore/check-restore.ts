@@ -1,4 +1,4 @@
-import { refuseOccupiedMember, refusePartialBump } from '@etcd-ops/core';
+import { refuseOccupiedMember } from '@etcd-ops/core';
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
@@ -7,23 +7,17 @@ export interface RestoreChecks {
   directories: boolean;
   /** Whether to check that a key can decrypt the backups. Showing a plan requires no key. */
   identity: boolean;
-  /**
-   * Whether to refuse `--safe-bump` unless all members are restored together. Separate restores would choose different revisions. `--plan`
-   * skips this check, so that the user can see the size of the revision bump and pass it to each member's restore.
-   */
-  bump: boolean;
 }
 
 /**
  * Runs the restore engine's own checks without writing anything, and throws the errors that `applyClusterRestore` would throw.
- * @throws EtcdOpsError MEMBER_ALONE, USAGE, TARGET_OCCUPIED, IDENTITY_MISSING, and errors of the store.
+ * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, IDENTITY_MISSING, and errors of the store.
  */
 export async function checkRestore(
-  { safeBump, bumped, wanted, checkOptions, checkIdentity }: PlannedRestore,
+  { bumped, wanted, checkOptions, checkIdentity }: PlannedRestore,
   { members: dataDirs, initialCluster, token }: MemberPlan,
   checks: RestoreChecks,
 ): Promise<void> {
-  if (checks.bump && safeBump !== undefined) refusePartialBump(safeBump, { dataDirs, initialCluster });
   if (checks.directories) {
     checkOptions?.({ dataDirs, initialCluster, token, target: wanted.target, bumpRevision: bumped?.by });
     for (const member of dataDirs) await refuseOccupiedMember(member);

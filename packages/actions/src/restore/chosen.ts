@@ -4,7 +4,7 @@ import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 
 /**
  * Returns the fields of a restore's result that the user did not specify, but that were computed during planning. Examples are the revision
- * that `--before-delete` resolved to, and the size of a `--safe-bump`.
+ * that `--before-delete` resolved to, and the size of the revision bump.
  */
 export function describeChosen({
   latestObservedMs,
@@ -32,12 +32,12 @@ export function describeChosen({
 }
 
 function describeSafeBump(bump: SafeBump) {
-  const { highestCaptured, highestCapturedMs, ratePerSecond, rateIsAssumed, lagMs, explanation } = bump;
+  const { highestCaptured, highestCapturedMs, ratePerSecond, lagMs, explanation } = bump;
   return {
     highestCaptured,
     ...(highestCapturedMs === undefined ? {} : { highestCapturedTime: new Date(highestCapturedMs).toISOString() }),
     ratePerSecond,
-    rateIsAssumed,
+    rateIsAssumed: true,
     lagMs,
     explanation,
   };

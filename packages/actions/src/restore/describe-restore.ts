@@ -2,12 +2,12 @@ import {
   usersOf,
   writtenLeases,
   type BuiltReport,
-  type RestoreAroundReport,
   type SafeBump,
   sendWarnings,
   type Warning,
   type WarningId,
 } from '@etcd-ops/core';
+import type { AppliedRestore } from './apply-restore.ts';
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 import type { RestorePlanDocument, RestoreResultDocument, warningsShape } from './restore-result.ts';
@@ -39,7 +39,7 @@ export function describeRestorePlan(planned: ForecastRestore, members: MemberPla
 
 /** Converts a restore report to JSON, with IDs in hexadecimal. If no plan is given, the fields that come from the plan are omitted. */
 export function describeRestore(
-  report: BuiltReport & Partial<RestoreAroundReport>,
+  report: BuiltReport & Partial<AppliedRestore>,
   planned?: Pick<PlannedRestore, 'origin' | 'freshness' | 'beforeDelete' | 'changes'>,
 ): RestoreResultDocument {
   const { plan: _, safeBump, latestObservedMs, ...rest } = report;
@@ -87,7 +87,7 @@ export function describeWarnings(all: readonly Warning[]) {
 }
 
 function describeSafeBump({ highestCapturedMs, ...rest }: SafeBump): RestorePlanDocument['safeBump'] {
-  return { ...rest, highestCapturedTime: isoTime(highestCapturedMs) };
+  return { ...rest, rateIsAssumed: true, highestCapturedTime: isoTime(highestCapturedMs) };
 }
 
 function isoTime(timeMs: number | undefined): string | undefined {

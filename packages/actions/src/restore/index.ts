@@ -1,7 +1,7 @@
 export { adoptRepository, type AdoptedRepository } from './adopted-repository.ts';
-export { planTerm, TERM_FALLS } from './applications/raft-term.ts';
+export { TERM_FALLS } from './applications/raft-term.ts';
 export { v2Warning } from './applications/v2-warning.ts';
-export { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
+export { applyClusterRestore, applyRestoreToFile, type AppliedRestore } from './apply-restore.ts';
 export { type BackupOrigin, describeOrigin } from './backup-origin.ts';
 export { checkRestore } from './check-restore.ts';
 export { chooseMembers } from './choose-members.ts';
@@ -23,8 +23,9 @@ export {
   planMemberDirectories,
   recordedMemberOptions,
 } from './member-directories.ts';
-export { asFlags, type FormatOptions, otherMembersWarnings, sameRevisionWarnings } from './member-warnings.ts';
+export { asFlags, type FormatOptions, otherMembersWarnings } from './member-warnings.ts';
 export { nextStep } from './next-step.ts';
+export { type FormatRestore, otherMemberRestores, refuseRelativeTime, REPLACED_OPTIONS } from './other-members.ts';
 export { parseOwner } from './owner.ts';
 export { comparePasswords, hashPasswords } from './passwords.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore, withWarnings } from './plan-restore.ts';
@@ -32,14 +33,15 @@ export { previewInPlace, previewRestore } from './preview-restore.ts';
 export {
   type SayChange,
   pickChanges,
+  refuseCompactedHistory,
   settleChanges,
   type StateChanges,
   type WantedChanges,
 } from './restore-changes.ts';
 export type { RestoreBackups, WantedRestore } from './restore-request.ts';
 export { restorePlanSchema, restoreResultSchema } from './restore-result.ts';
+export { withBumpFor } from './revision-bump.ts';
 export { runEngine } from './run-engine.ts';
 export { deletedObjectsOf } from '../moment/settle-moment.ts';
 export { snapshotDownloads } from './snapshot-downloads.ts';
 export { FILE_CLUSTER, fileAsRepository } from './snapshot-file.ts';
-export { staleWatchesWarning } from './stale-watches.ts';

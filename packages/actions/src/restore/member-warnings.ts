@@ -2,7 +2,6 @@ import { Warning } from '@etcd-ops/core';
 import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { memberList, type MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
-import { pickChanges } from './restore-changes.ts';
 
 /** Formats options in the caller's syntax: `--revision 5`, or `"revision":5`. */
 export type FormatOptions = (options: Record<string, string | number | boolean | string[] | undefined>) => string;
@@ -33,27 +32,4 @@ export function otherMembersWarnings(
   const startFileFlags = startFiles === undefined || clients === '' ? {} : { clientUrls: clients };
   const flags = format({ ...memberFlags, initialCluster: recordedPeers, ...startFileFlags });
   return [new Warning('otherMembers', { restored, recorded: recorded.map((member) => member.name).join(', '), flags })];
-}
-
-/**
- * If only some members are restored here, warns that the other members must be restored with the same options. The warning lists the
- * revision, the timeline and every option that changes the data, because all members must begin with equal data.
- * @param file The options that name a snapshot file as the source.
- */
-export function sameRevisionWarnings(
-  { plan: { revision, timeline, deltas }, wanted }: Pick<PlannedRestore, 'plan' | 'wanted'>,
-  { members, initialCluster }: MemberPlan,
-  format: FormatOptions,
-  file?: Parameters<FormatOptions>[0],
-): Warning[] {
-  if (members.length >= initialCluster.length) return [];
-  const { to, target } = wanted;
-  const { leases, ...others } = pickChanges(wanted);
-  // `renew` is the default, so it needs no flag.
-  const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
-  const flags = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
-  if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask: flags })];
-  // No warning is needed if the request specifies a revision or a backup name. Any other point in time may resolve to a different revision
-  // for each member, because new backups may arrive between the restores.
-  return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask: flags })];
 }

@@ -9,7 +9,7 @@ import { databaseOf, historyOf, sampleBackups, sampleDataDir } from './testing/s
 
 const scratch = tempDir();
 const sources = new Map<string, RestoreBackups>();
-const latest = { to: { kind: 'latest' } } as const;
+const latest = { to: { kind: 'latest' }, bump: false } as const;
 
 beforeAll(async () => {
   for (const kind of ['sound', 'a gap', 'a loss', 'an alarm', 'damaged'] as const) {
@@ -28,10 +28,9 @@ beforeAll(async () => {
 afterAll(() => scratch.remove());
 
 test.for<[source: string, Partial<WantedRestore>, outcome: string]>([
-  ['sound', { bumpRevision: 100, markCompacted: true }, 'abcd, compacted at 105'],
+  ['sound', { bump: undefined, bumpRevision: 100, markCompacted: true }, 'abcd, compacted at 105'],
   ['sound', { onlyPrefix: ['b'] }, 'b, compacted at 5'],
-  ['an alarm', {}, 'abcd CORRUPT'],
-  ['an alarm', { clearAlarms: true }, 'abcd'],
+  ['an alarm', {}, 'abcd'],
   ['damaged', {}, 'DELTA_DAMAGED'],
   ['damaged', { to: { kind: 'revision', revision: 3 } }, 'ab'],
   ['a database and its log', { skipHashCheck: true }, 'abcd'],
@@ -44,7 +43,6 @@ test.for<[source: string, Partial<WantedRestore>, outcome: string]>([
   ['a file', { to: { kind: 'revision', revision: 4 } }, 'abc'],
   ['a file', { to: { kind: 'revision', revision: 6 } }, 'REVISION_NOT_RESTORABLE'],
   ['a file', { to: { kind: 'time', timeMs: 1 } }, 'USAGE'],
-  ['a file', { safeBump: true }, 'USAGE'],
   ['a file with another hash', {}, 'SNAPSHOT_HASH_MISMATCH'],
   ['a file without a hash', {}, 'SNAPSHOT_HASH_MISMATCH'],
   ['a file without a hash', { skipHashCheck: true }, 'abcd'],

@@ -10,7 +10,6 @@ import {
   membersBeforeSplit,
   outlastOutages,
   planRestore,
-  planSafeBump,
   readClusterFacts,
   recordedCluster,
   requireIdentity,
@@ -36,11 +35,12 @@ import { formerNameLines } from './former-name.ts';
 import { refuseOpenLoss } from './open-loss.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
+import { planBump, type BumpInput, type RevisionBump } from './revision-bump.ts';
 import type { EngineJob, RunOptions } from './run-engine.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
 /** The snapshot and deltas that a restore will read, from an etcd-ops repository, another tool's backups (`foreign`) or a file. */
-interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisposable {
+interface RestoreSource extends EngineJob, Pick<BumpInput, 'captured'>, AsyncDisposable {
   plan: RestorePlan;
   beforeDelete: BeforeDelete | undefined;
   /** Origin of the data; absent for a file and for backups of other tools. */
@@ -64,10 +64,9 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
 }
 
 /** A restore that is ready to be applied. If another tool's backups were converted for it, disposing of it deletes the converted files. */
-export interface PlannedRestore extends RestoreSource, EngineJob {
+export interface PlannedRestore extends RestoreSource, RevisionBump, Pick<BumpInput, 'highestSeen'> {
   wanted: WantedRestore;
   changes: StateChanges;
-  bumped: { by: number; revision: number } | undefined;
   /**
    * Where to look up the encryption keys that Kubernetes currently uses: in the configuration of the API servers, or in the database that
    * is being replaced. Both are more reliable than the newest backup. With `none`, the keys are not checked.
@@ -80,8 +79,8 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
 }
 
 /**
- * Plans a restore: resolves the requested point in time to a revision, chooses the objects to read, and computes the revision bump. The
- * result is passed to `applyClusterRestore`. Nothing is written, except for converted backups of other tools.
+ * Plans a restore: resolves the requested point in time to a revision, chooses the objects to read, and computes the revision bump for a
+ * restore of all members (see `withBumpFor`). The result is passed to `applyClusterRestore`. Nothing is written, except for converted backups of other tools.
  * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, LOSS_OPEN, and read errors.
  */
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
@@ -95,11 +94,6 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
         ? planFromForeign(wanted, backups, context)
         : planFromFile(wanted, backups, context),
   );
-  // `captured` is the inventory of all backups, from which the safe bump is computed. A file has none.
-  const { captured } = found;
-  const { revision } = found.plan;
-  const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
-  const by = safeBump?.by ?? changes.bumpRevision;
   const users = Object.keys(wanted.passwordHashes ?? {});
   const passwordWarnings = users.length === 0 ? [] : [new Warning('passwordsKept', { users })];
   return {
@@ -107,9 +101,7 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
     plan: { ...found.plan, warnings: [...found.plan.warnings, ...passwordWarnings] },
     wanted,
     changes,
-    safeBump,
-    plannedAtMs: nowMs,
-    bumped: by === undefined ? undefined : { by, revision: revision + by },
+    ...planBump({ ...found, changes }, nowMs),
   };
 }
 
@@ -172,7 +164,7 @@ async function planFromRepository(
  * select a revision, a time or a deletion inside their deltas.
  */
 async function planFromForeign(
-  { to, allowOlder, safeBump = false }: WantedRestore,
+  { to, allowOlder }: WantedRestore,
   { store: source, repository, tempDir }: Backups<'foreign'>,
   { signal, onProgress, isPreview }: RestoreContext,
 ): Promise<RestoreSource> {
@@ -180,11 +172,12 @@ async function planFromForeign(
   // The range of backed-up revisions is derived from the file names of all backups, not only from the converted ones.
   const captured = repository.inventory;
   // A preview is planned from the file names alone, unless it needs the content of the backups.
-  if (isPreview === true && !isBeforeDelete(to) && !safeBump) {
+  if (isPreview === true && !isBeforeDelete(to)) {
     const plan = planRestore(captured, to, { allowOlder });
     return {
       plan: { ...plan, warnings: [...plan.warnings, new Warning('plannedByNames', {})] },
       beforeDelete: undefined,
+      captured,
       freshness: measureFreshness({ inventory: captured }, plan),
       [Symbol.asyncDispose]: disposeNothing,
     };
@@ -230,18 +223,6 @@ async function planFromFile(
       remedy: {
         en: 'With --from-file, select the point in time with --revision or --before-delete. Omit --time, --snapshot and --timeline.',
         zh: '使用 --from-file 时，请用 --revision 或 --before-delete 选择恢复点，并去掉 --time、--snapshot 和 --timeline。',
-      },
-    });
-  }
-  if (wanted.safeBump === true) {
-    throw new EtcdOpsError('USAGE', {
-      message: {
-        en: 'A safe revision bump (increase of the revision number) cannot be computed for a snapshot file, because the file does not show which revision the cluster reached after the snapshot was taken',
-        zh: '无法从文件得知集群此后又写入了多少，因此算不出安全的 revision 提升量',
-      },
-      remedy: {
-        en: 'Specify a bump that is large enough, for example: --bump-revision 1000000000 --mark-compacted.',
-        zh: '请指定一个足够大的值：--bump-revision 1000000000 --mark-compacted。',
       },
     });
   }

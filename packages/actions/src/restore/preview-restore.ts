@@ -1,5 +1,4 @@
 import { isEtcdOpsError, orError, Warning } from '@etcd-ops/core';
-import { planTerm } from './applications/raft-term.ts';
 import { checkRestore } from './check-restore.ts';
 import { forecastRestore, type ForecastRestore } from './forecast-restore.ts';
 import type { InPlacePlan } from './in-place/restore-in-place.ts';
@@ -23,11 +22,10 @@ export async function previewRestore(
   options: PreviewOptions,
 ): Promise<ForecastRestore> {
   // A plan is shown even if this user cannot read a target directory.
-  const refusal = await checkRestore(planned, members, { directories: true, identity: false, bump: false }).catch(
+  const refusal = await checkRestore(planned, members, { directories: true, identity: false }).catch(
     (error: unknown) => error,
   );
-  const forecast = await forecastWithRefusal(planned, members, refusal, options);
-  return withWarnings(forecast, planTerm(planned, { ...members, dataDirs: members.members }).warnings);
+  return await forecastWithRefusal(planned, members, refusal, options);
 }
 
 /** Previews an in-place restore, and warns if etcd is still running. */

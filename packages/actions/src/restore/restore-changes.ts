@@ -12,10 +12,13 @@ export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Na
 };
 
 /** The requested changes, converted to options of the restore engine. */
-export type StateChanges = Pick<RestoreOptions, keyof RestoreChanges & keyof RestoreOptions> & { safeBump: boolean };
+export type StateChanges = Pick<RestoreOptions, keyof RestoreChanges & keyof RestoreOptions> & {
+  /** Whether the bump is computed. It is false if the user has specified the bump, or has turned it off. */
+  safeBump: boolean;
+};
 
 /** Formats an option as the caller writes it: `--bump-revision 5`, or `"bumpRevision":5`. */
-export type SayChange = (name: keyof WantedChanges, value?: string | number) => string;
+export type SayChange = (name: keyof WantedChanges, value?: string | number | boolean) => string;
 
 const REMOVE_ONE = { en: 'Remove one of the two options.', zh: '请去掉其中一个。' };
 
@@ -26,11 +29,13 @@ const asField: SayChange = (name, value) =>
 const CONVERSIONS: Record<keyof RestoreChanges, (wanted: WantedChanges, say: SayChange) => Partial<StateChanges>> = {
   leases: ({ leases = 'renew' }) => ({ leases }),
   leaseUnknownTtlSeconds: convertUnknownTtl,
-  bumpRevision: (wanted, say) => ({ bumpRevision: convertBump(wanted, say) }),
-  // Nothing needs to be done, because a revision bump always marks the earlier revisions as compacted.
+  bump: convertBump,
+  // `convertBump` reads these three together with `bump`.
+  bumpRevision: () => ({}),
   markCompacted: () => ({}),
-  safeBump: ({ safeBump = false }) => ({ safeBump }),
-  clearAlarms: ({ clearAlarms = false }) => ({ clearAlarms }),
+  safeBump: () => ({}),
+  // A restore always clears the alarms.
+  clearAlarms: () => ({}),
   keepHistory: convertHistory,
   onlyPrefix: convertPrefixes,
   quotaBackendBytes: convertQuota,
@@ -50,21 +55,22 @@ export function settleChanges(wanted: WantedChanges, say: SayChange = asField): 
   return Object.assign({}, ...Object.values(CONVERSIONS).map((convert) => convert(wanted, say))) as StateChanges;
 }
 
-function convertBump(
-  { bumpRevision, safeBump = false, markCompacted = false }: WantedChanges,
-  say: SayChange,
-): number | undefined {
+function convertBump(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'bumpRevision' | 'safeBump'> {
+  const { bumpRevision, markCompacted = false, bump = wanted.safeBump } = wanted;
   // As in etcdutl, 0 means no bump.
   const by = bumpRevision === 0 ? undefined : bumpRevision;
-  if (by !== undefined && safeBump) {
+  const bumpName = wanted.bump === undefined ? 'safeBump' : 'bump';
+  if (by !== undefined && (wanted.bump === false || bump === true)) {
+    const other = bump === true ? say(bumpName) : say(bumpName, false);
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${say('bumpRevision')} and ${say('safeBump')} contradict each other`,
-        zh: `${say('bumpRevision')} 与 ${say('safeBump')} 不能同时使用`,
+        en: `${say('bumpRevision')} and ${other} contradict each other`,
+        zh: `${say('bumpRevision')} 与 ${other} 不能同时使用`,
       },
       remedy: REMOVE_ONE,
     });
   }
+  const safeBump = bump ?? bumpRevision === undefined;
   // As etcdutl does, require --mark-compacted with --bump-revision. With a bump alone, watchers would resume in a history that they have
   // not seen.
   if (by !== undefined && !markCompacted) {
@@ -74,8 +80,8 @@ function convertBump(
         zh: `${say('bumpRevision')} 必须与 ${say('markCompacted')} 一起使用`,
       },
       remedy: {
-        en: `Use ${say('bumpRevision', by)} together with ${say('markCompacted')}, or use ${say('safeBump')} to compute the bump automatically.`,
-        zh: `请同时指定 ${say('bumpRevision', by)} 和 ${say('markCompacted')}，或改用 ${say('safeBump')} 自动计算。`,
+        en: `Use ${say('bumpRevision', by)} together with ${say('markCompacted')}, or omit it to have the bump computed.`,
+        zh: `请同时指定 ${say('bumpRevision', by)} 和 ${say('markCompacted')}，或去掉它，以自动计算提升量。`,
       },
     });
   }
@@ -85,13 +91,31 @@ function convertBump(
         en: `${say('markCompacted')} has no effect without a revision bump`,
         zh: `不提升 revision 时，${say('markCompacted')} 不起作用`,
       },
-      remedy: {
-        en: `Add ${say('bumpRevision')}, or use ${say('safeBump')} to compute the bump automatically.`,
-        zh: `请加上 ${say('bumpRevision')}，或用 ${say('safeBump')} 自动计算。`,
-      },
+      remedy: REMOVE_ONE,
     });
   }
-  return by;
+  return { bumpRevision: by, safeBump };
+}
+
+/**
+ * Refuses to keep history if the user has not decided about the bump, which would compact that history when etcd starts.
+ * @throws EtcdOpsError USAGE
+ */
+export function refuseCompactedHistory(wanted: WantedChanges, say: SayChange = asField): void {
+  const { keepHistory, bump = wanted.safeBump, bumpRevision } = wanted;
+  if (keepHistory === undefined || (bump ?? bumpRevision) !== undefined) return;
+  if (['none', 'cluster'].includes(convertHistory(wanted, say).keepHistory!.kind)) return;
+  const [keep, noBump] = [say('keepHistory', keepHistory), say('bump', false)];
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `${keep} would have no effect, because a restore bumps the revision and compacts all history`,
+      zh: `${keep} 不会生效，因为恢复会提升 revision 并压缩全部历史`,
+    },
+    remedy: {
+      en: `For a copy that no client has watched, add ${noBump}. To replace a cluster, remove ${keep}.`,
+      zh: `若恢复的是没有客户端 watch 过的副本，请加上 ${noBump}；若要替换集群，请去掉 ${keep}。`,
+    },
+  });
 }
 
 function convertUnknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'leaseUnknownTtlSeconds'> {

@@ -28,17 +28,19 @@ const beforeDelete = z.object({
   keysAfter: z.int().optional(),
 });
 
-/** How `--safe-bump` chose a revision above any that clients of the old cluster can have seen. */
+/** How the restore chose a revision above any that clients of the old cluster can have seen. */
 const safeBump = z.object({
   by: z.int(),
   revision: z.int(),
   highestCaptured: z.int(),
   highestCapturedTime: z.string().optional(),
   ratePerSecond: z.number(),
-  rateIsAssumed: z
-    .boolean()
-    .describe('true: the bump assumes a default minimum write rate, because the backups show no higher rate'),
-  lagMs: z.number().describe('how long the old cluster may have kept running after its last change was backed up'),
+  rateIsAssumed: z.boolean().describe('always true'),
+  lagMs: z
+    .number()
+    .describe(
+      'how long the old cluster may have kept running after its last change was backed up; 0 unless all members are restored together',
+    ),
   explanation: z.string(),
 });
 
@@ -68,10 +70,10 @@ const stateShape = {
       authEnabled: z.boolean().optional().describe('absent: not recorded'),
     })
     .optional(),
-  staleWatches: z
-    .string()
+  otherMembers: z
+    .array(z.object({ name: z.string(), command: z.string() }))
     .optional()
-    .describe('a note that watching clients will see the revision decrease, with the flags that prevent it'),
+    .describe('the commands that restore the remaining members on their hosts'),
   ...warningsShape,
 };
 

@@ -1,17 +1,14 @@
 import {
-  planSafeBump,
   restore,
   restorePlanned,
   withTimeOfObjects,
   type EtcdTarget,
-  type Inventory,
   type ObjectStore,
   type RestoreAroundReport,
   type RestoreOptions,
   type RestorePlan,
   type RestorePlannedOptions,
   type RestoreTarget,
-  type SafeBump,
 } from '@etcd-ops/core';
 import type { AdoptedRepository } from './adopted-repository.ts';
 
@@ -41,22 +38,10 @@ interface FileInput {
 export interface EngineJob {
   /** The engine's input. It is absent for a preview of another tool's backups, which reads only their file names. */
   input?: EngineInput;
-  /** All captured backups, which show the highest revision that the cluster reached. It is absent for a snapshot file. */
-  captured?: Inventory;
-  /** The revision bump for `--safe-bump`, if requested. It allows for the old cluster's writes up to the time `plannedAtMs`. */
-  safeBump: SafeBump | undefined;
-  plannedAtMs: number;
 }
 
-/**
- * How long a computed revision bump stays valid. The old cluster may accept more writes during this time. The bump still exceeds them,
- * because it includes a margin of at least two minutes' worth of writes.
- */
-const BUMP_VALID_MS = 5_000;
-
 /** Writes the data directories from the backup files in the plan. The requested point in time is not resolved again. */
-export async function runEngine(job: EngineJob, options: RunOptions): Promise<RestoreAroundReport> {
-  const { input } = job;
+export async function runEngine({ input }: EngineJob, options: RunOptions): Promise<RestoreAroundReport> {
   if (input === undefined) throw new Error('a preview is only shown');
   if (input.kind === 'file') return await restoreFile(input, options);
   const { store, inventory, identities, chosenBy, adopted } = input;
@@ -73,25 +58,11 @@ export async function runEngine(job: EngineJob, options: RunOptions): Promise<Re
     plan,
     // A backup that the user has named must not be replaced by other objects for the same revision.
     isFixed: chosenBy === 'snapshot',
-    safeBump: validSafeBump(job, plan.revision, Date.now()),
   });
   if (adopted === undefined) return report;
   // Report the other tool's file names, instead of those of the temporary conversion.
   const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
   return { ...report, full, damaged: [...adopted.damaged, ...report.damaged] };
-}
-
-/**
- * Returns the planned revision bump. If the plan is too old, the bump is computed again, because the old cluster may have accepted more
- * writes. A plan gets too old when the restore waits for a confirmation or for an unreachable store.
- */
-function validSafeBump(
-  { safeBump, captured, plannedAtMs }: EngineJob,
-  revision: number,
-  nowMs: number,
-): SafeBump | undefined {
-  if (safeBump === undefined || captured === undefined) return undefined;
-  return nowMs - plannedAtMs <= BUMP_VALID_MS ? safeBump : planSafeBump(captured, { revision, nowMs });
 }
 
 /** Restores a snapshot file. It has no other backups to fall back on, and needs no protection from garbage collection. */

@@ -12,15 +12,18 @@ export const restoreChangesShape = {
   leases: z.enum(LEASE_MODES).exactOptional(),
   /** TTL of a lease that a key refers to but whose TTL was never recorded; default 60. */
   leaseUnknownTtlSeconds: z.number().int().min(1).max(9_000_000_000).exactOptional(),
+  /**
+   * By default, the revision is bumped beyond any revision that a watch client of the old cluster can have seen, and is marked as
+   * compacted. With `false`, the restored etcd continues at the restored revision, and keeps its history.
+   */
+  bump: z.boolean().exactOptional(),
   /** Bumps the revision by this number, as etcdutl does. It is used with `markCompacted`. 0 leaves the revision unchanged. */
   bumpRevision: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).exactOptional(),
   /** Marks all revisions below the bumped revision as compacted. */
   markCompacted: z.boolean().exactOptional(),
-  /**
-   * Bumps the revision beyond any revision that a watch client of the old cluster can have seen, and marks the new revision as compacted.
-   */
+  /** Another name for `bump`. */
   safeBump: z.boolean().exactOptional(),
-  /** Clears etcd's alarms, because a NOSPACE alarm would keep the restored cluster read-only. */
+  /** Has no effect, because a restore always clears etcd's alarms. */
   clearAlarms: z.boolean().exactOptional(),
   /**
    * How much revision history the restored database keeps: `cluster` (the default, as much as the original cluster had), `all`, `none`, a
@@ -37,19 +40,3 @@ export const restoreChangesShape = {
 };
 export const restoreChangesSchema = z.strictObject(restoreChangesShape);
 export type RestoreChanges = z.infer<typeof restoreChangesSchema>;
-
-/**
- * The version of the task format that introduced each of these options. A task that uses an option is marked with at least that version, so
- * that an older worker does not run the task. An older worker would ignore the option and restore the wrong data.
- */
-export const CHANGES_SINCE = {
-  leases: 2,
-  leaseUnknownTtlSeconds: 1,
-  bumpRevision: 2,
-  markCompacted: 2,
-  safeBump: 2,
-  clearAlarms: 2,
-  keepHistory: 4,
-  onlyPrefix: 4,
-  quotaBackendBytes: 4,
-} as const satisfies Record<keyof RestoreChanges, number>;

@@ -61,9 +61,9 @@ export const restoreChosenShape = {
   database: databaseOutcomeSchema.exactOptional(),
   /** The revision was bumped by `by`, to `revision`. */
   bumped: z.object({ by: z.number().int().min(1), revision: revisionSchema }).exactOptional(),
-  /** A warning that watch clients will see the revision go backwards. It names the option that prevents this. */
-  staleWatches: z.string().exactOptional(),
-  /** How etcd-ops calculated the revision bump for `safeBump`, which must exceed every revision that clients have seen. */
+  /** The requests that restore the remaining members, if this restore covers only some of them. */
+  otherMembers: z.array(z.object({ name: z.string(), command: z.string() })).exactOptional(),
+  /** How etcd-ops calculated the revision bump, which must exceed every revision that clients have seen. */
   safeBump: z
     .object({
       highestCaptured: revisionSchema,

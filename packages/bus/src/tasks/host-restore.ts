@@ -37,8 +37,8 @@ export function hostRestoreRequest(
   { member, pool, dataDir }: HostRestore,
   { initialCluster, token, changes = {} }: { initialCluster: string; token: string; changes?: RestoreChanges },
 ): Omit<PlanRequest, 'passwordHashes'> {
-  const { safeBump: _, ...otherChanges } = changes;
-  const bump = bumped === undefined ? {} : { bumpRevision: bumped.by, markCompacted: true };
+  const { bump: _, safeBump: __, ...otherChanges } = changes;
+  const bump = bumped === undefined ? { bump: false } : { bumpRevision: bumped.by, markCompacted: true };
   return {
     cluster,
     pool,
@@ -47,7 +47,6 @@ export function hostRestoreRequest(
     revision,
     timeline,
     ...bump,
-    clearAlarms: true,
     ...otherChanges,
     dataDirs: [{ member, dataDir }],
   };

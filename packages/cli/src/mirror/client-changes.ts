@@ -24,12 +24,12 @@ export function describeChanges(changes: ClientChanges, language: Language): str
     },
     isKubernetes
       ? {
-          en: '- KUBERNETES: do not connect an API server to this etcd. Its watches would miss changes, because the revisions differ. Restore a backup with --safe-bump instead',
-          zh: '- Kubernetes：请勿将 API server 指向此 etcd。两边的 revision 不同，其 watch 会漏掉变更：请改用 --safe-bump 恢复备份',
+          en: '- KUBERNETES: do not connect an API server to this etcd. Its watches would miss changes, because the revisions differ. Restore a backup instead',
+          zh: '- Kubernetes：请勿将 API server 指向此 etcd。两边的 revision 不同，其 watch 会漏掉变更：请改为恢复备份',
         }
       : {
-          en: '- For Kubernetes, restore a backup with --safe-bump instead.',
-          zh: '- 若用于 Kubernetes，请改用 --safe-bump 恢复备份。',
+          en: '- For Kubernetes, restore a backup instead.',
+          zh: '- 若用于 Kubernetes，请改为恢复备份。',
         },
   ];
   return lines.flatMap((line) => (line === false ? [] : line[language])).join('\n');

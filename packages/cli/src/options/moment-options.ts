@@ -1,7 +1,7 @@
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { RestoreChanges } from '@etcd-ops/bus';
 import type { OptionsOf, FlagsFor } from './define-command.ts';
-import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
+import { boolean, choice, count, duration, optionalBoolean, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
 /** The flags that select a point in time. Only one of them may be given. */
@@ -86,23 +86,23 @@ export const changeFlags = {
     en: "restore only the keys with this prefix, such as one tenant's, without history",
     zh: '只恢复以此开头的 key（如某个租户的数据），不含历史',
   }),
+  bump: optionalBoolean({
+    section: 'change',
+    aliases: ['safe-bump'],
+    defaultText: { en: 'on', zh: '开启' },
+    en: 'bump the revision above any that old clients may have seen, and mark older revisions compacted; --no-bump keeps the revision and its history',
+    zh: '把 revision 提升到旧客户端可能见过的最大值之上，并把更早的历史标记为已压缩；--no-bump 则保留 revision 及其历史',
+  }),
   bumpRevision: count({
     section: 'change',
     value: 'revisions',
-    conflicts: ['safe-bump'],
-    en: 'bump the revision by this number, as etcdutl does; requires --mark-compacted',
+    en: 'bump the revision by exactly this number, as etcdutl does; requires --mark-compacted',
     zh: '将 revision 提升该数值，与 etcdutl 相同；需同时使用 --mark-compacted',
   }),
   markCompacted: boolean({
     section: 'change',
     en: 'mark everything below the bumped revision as compacted, so that watchers of the old history restart',
     zh: '把提升后的 revision 之前的历史标记为已压缩，使持有旧历史的 watch 重新开始',
-  }),
-  safeBump: boolean({
-    section: 'change',
-    conflicts: ['bump-revision'],
-    en: 'bump the revision above any that old clients may have seen, and mark older revisions compacted; the bump is estimated from the backups',
-    zh: '根据已备份的历史计算足够大的提升值，旧集群的任何 watch 都不可能超过；同时标记为已压缩',
   }),
   leases: choice(['renew', 'keep', 'drop'], {
     section: 'change',
@@ -118,10 +118,10 @@ export const changeFlags = {
   }),
   clearAlarms: boolean({
     section: 'change',
-    en: "clear etcd's alarms; a NOSPACE alarm would keep the new cluster read-only",
-    zh: '清除告警：NOSPACE 会使新集群只读',
+    en: "has no effect, because a restore always clears etcd's alarms",
+    zh: '不起作用，因为恢复总会清除 etcd 的告警',
   }),
-} satisfies FlagsFor<Omit<RestoreChanges, 'leaseUnknownTtlSeconds'>>;
+} satisfies FlagsFor<Omit<RestoreChanges, 'leaseUnknownTtlSeconds' | 'safeBump'>>;
 
 export const keepPasswordFlag = texts({
   section: 'change',

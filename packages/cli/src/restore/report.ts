@@ -1,4 +1,5 @@
 import {
+  type AppliedRestore,
   type BackupOrigin,
   describeOrigin,
   describeRestore,
@@ -16,7 +17,6 @@ import {
   type RestoredUsers,
   type SafeBump,
   usersOf,
-  type Warning,
   writtenLeases,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
@@ -34,33 +34,39 @@ import {
   revisionOfTimeline,
   terminalLanguage,
 } from '@etcd-ops/texts';
-import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
+import { emitFacts, emitJson, emitText, type FactRow } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
 import { describeBeforeDelete } from './before-delete.ts';
 
 type Output = 'table' | 'json';
 
-/**
- * The warning that clients' watches may miss changes, because the restore lowers the revision. In JSON, this warning has a separate field
- * and is not part of `warnings`. Programs may treat any entry of `warnings` as a failure.
- */
-interface WatchNote {
-  staleWatches?: Warning | undefined;
+/** The commands that restore the remaining members on their hosts. */
+interface OtherMembers {
+  otherMembers?: readonly { name: string; command: string }[] | undefined;
 }
 
-const watchField = ({ staleWatches }: WatchNote) => ({ staleWatches: staleWatches?.text });
-const watchRows = ({ staleWatches }: WatchNote) => noteRows(staleWatches === undefined ? [] : [staleWatches]);
+const otherMembersField = ({ otherMembers = [] }: OtherMembers) => otherMembers.length > 0 && { otherMembers };
+
+/** Prints the commands below the table, so that they are not wrapped. */
+function emitOtherMembers({ otherMembers = [] }: OtherMembers): void {
+  if (otherMembers.length === 0) return;
+  const heading = {
+    en: "Restore each of the other members on its own host, with that member's command:",
+    zh: '请在其他各成员的主机上，用对应的命令恢复该成员：',
+  };
+  emitText(['', ownText(heading), ...otherMembers.map(({ command }) => `  ${command}`)].join('\n'));
+}
 
 const DATABASE = { en: 'database', zh: '数据库' };
 const REVISION = 'revision';
 const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
 export function emitPlan(
-  planned: ForecastRestore & WatchNote,
+  planned: ForecastRestore & OtherMembers,
   { members }: MemberPlan,
   { output, verbose }: { output: Output; verbose?: boolean | undefined },
 ): void {
-  if (output === 'json') return emitJson({ ...describeRestorePlan(planned, members), ...watchField(planned) });
+  if (output === 'json') return emitJson({ ...describeRestorePlan(planned, members), ...otherMembersField(planned) });
   const { plan } = planned;
   const cutNote = plan.cutFull
     ? ownText({ en: ' (without its changes after the restored revision)', zh: '（不含该 revision 之后的变更）' })
@@ -80,13 +86,13 @@ export function emitPlan(
     ...unpackedRows(planned.database?.unpackedBytes),
     ...members.map(({ member, dataDir }) => dataDirectoryRow(member, dataDir)),
     ...noteRows(plan.warnings),
-    ...watchRows(planned),
   ]);
+  emitOtherMembers(planned);
 }
 
 export function emitReport(
-  report: RestoreAroundReport,
-  planned: PlannedRestore & WatchNote,
+  report: AppliedRestore,
+  planned: PlannedRestore & OtherMembers,
   {
     startFiles,
     movedTo,
@@ -97,7 +103,7 @@ export function emitReport(
   if (output === 'json') {
     return emitJson({
       ...describeRestore(report, planned),
-      ...watchField(planned),
+      ...otherMembersField(planned),
       movedTo,
       ...(startFiles.length === 0 ? {} : { startFiles }),
     });
@@ -132,20 +138,20 @@ export function emitReport(
     ...memberRows(report.members, startFiles),
     ...(movedTo ?? []).map((path) => [{ en: 'old data', zh: '旧数据' }, path]),
     ...noteRows(report.warnings),
-    ...watchRows(planned),
   ]);
+  emitOtherMembers(planned);
 }
 
 /** Reports `restore --to-file`. */
 export function emitFile(
-  { file, report }: { file: WrittenSnapshot; report: RestoreAroundReport },
-  planned: PlannedRestore & WatchNote,
+  { file, report }: { file: WrittenSnapshot; report: AppliedRestore },
+  planned: PlannedRestore,
   output: Output,
 ): void {
   if (output === 'json') {
     // The members and the cluster id are left out, because they are only assigned when the snapshot file is restored.
     const { members: _, clusterId: __, ...rest } = describeRestore(report, planned);
-    return emitJson({ ...rest, ...watchField(planned), file });
+    return emitJson({ ...rest, file });
   }
   emitFacts({ en: 'written', zh: '写入结果' }, [
     ...stateRows(report),
@@ -158,7 +164,6 @@ export function emitFile(
     ['sha-256', file.sha256],
     [FOR_ETCD, report.target],
     ...noteRows(report.warnings),
-    ...watchRows(planned),
   ]);
 }
 
@@ -322,9 +327,13 @@ export function changeRows(
 }
 
 function explainBump({ explanation, highestCaptured, ratePerSecond, lagMs, revision }: SafeBump): LocalizedText {
+  const sinceBackup =
+    lagMs === 0
+      ? ''
+      : `旧集群此后可能又运行了 ${Math.ceil(lagMs / 1000)} 秒，因此再按每秒 ${ratePerSecond} 个 revision 累加。`;
   return {
     en: explanation,
-    zh: `备份过的最高 revision 是 ${highestCaptured}；旧集群此后最多又运行了 ${Math.ceil(lagMs / 1000)} 秒，按每秒 ${ratePerSecond} 个 revision 并加倍计算，任何 watch 都不可能超过 ${revision}。`,
+    zh: `已知的最高 revision 是 ${highestCaptured}，先取比它至少大 10⁹ 的下一个 10¹⁰ 的倍数。${sinceBackup}revision 提升到 ${revision}。`,
   };
 }
 

@@ -14,6 +14,7 @@ const REQUEST_ONLY = {
   dataDirs: 'Flags have no lists of objects; {name} in --data-dir serves several members.',
   snapshotFile: 'It is --to-file, with a folder for the receipt.',
   token: 'It is the released name of initialClusterToken.',
+  safeBump: 'It is the released name of bump, and an alias of that flag.',
   prefix: 'The command reads --prefix as part of --before-delete.',
   leaseUnknownTtlSeconds: 'It is the released form of leaseUnknownTtl as a number.',
 };

@@ -22,7 +22,7 @@ export const restoreCommand = defineCommand({
   },
   flags: restoreFlags,
   help: {
-    flags: ['dataDir', 'time', 'snapshot', 'plan', 'initialCluster', 'allMembers', 'safeBump'],
+    flags: ['dataDir', 'time', 'snapshot', 'plan', 'initialCluster', 'allMembers'],
     instead: [
       {
         command: 'recover cluster',
@@ -59,10 +59,9 @@ export const restoreCommand = defineCommand({
       zh: '从 etcdctl snapshot save 的文件恢复',
     },
     {
-      command:
-        'etcd-ops restore --cluster-name prod --data-dir restored --before-delete-prefix /registry/pods/ --safe-bump',
-      en: 'the state before a mass deletion, with a revision bump that makes controllers reload',
-      zh: '恢复到批量删除之前，并让所有控制器重新同步',
+      command: 'etcd-ops restore --cluster-name prod --data-dir restored --before-delete-prefix /registry/pods/',
+      en: 'the state before a mass deletion',
+      zh: '恢复到批量删除之前',
     },
     {
       command:
@@ -92,7 +91,7 @@ export const restoreCommand = defineCommand({
       zh: '从 gardener etcd-backup-restore 的备份恢复，租约与 revision 保持不变',
     },
     {
-      command: 'etcd-ops restore --cluster-name prod --time 2026-11-20T06:00:00Z --safe-bump --to-file snapshot.db',
+      command: 'etcd-ops restore --cluster-name prod --time 2026-11-20T06:00:00Z --to-file snapshot.db',
       en: 'a snapshot file for the restore procedure of k3s, Talos or OpenShift',
       zh: '生成快照文件，供 k3s、Talos 或 OpenShift 自身的恢复流程使用',
     },
@@ -161,13 +160,6 @@ function restoreUses({ options }: CallView<OptionsOf<typeof restoreFlags>>): Use
       ...idleIf(isOn(options, 'allMembers'), {
         options: ['name'],
         because: { en: '--all-members restores every member', zh: '--all-members 会恢复每个成员' },
-      }),
-      ...idleIf(isOn(options, 'replace'), {
-        options: (['safeBump', 'markCompacted', 'clearAlarms'] as const).filter((key) => !isOn(options, key)),
-        because: {
-          en: '--replace always bumps the revision and clears the alarms',
-          zh: '--replace 总会提升 revision 并清除告警',
-        },
       }),
       ...idleIf(isOn(options, 'fromFile') && !isOn(options, 'filesTo'), STORE_BESIDE_FILE),
       ...idleHistoryFlags(options),

@@ -79,7 +79,7 @@ export const restoreFlags = {
     zh: '并行获取增量备份的最大数量（默认：大的 6 个，小的 64 个）',
   }),
   fromFile: file({
-    conflicts: ['snapshot', 'time', 'timeline', 'allow-older', 'safe-bump'],
+    conflicts: ['snapshot', 'time', 'timeline', 'allow-older'],
     en: 'restore a file from `etcdctl snapshot save`, also inside zip, tar or gzip; with --skip-hash-check, also a copied db file',
     zh: '从 `etcdctl snapshot save` 的文件恢复（可位于 zip、tar 或 gzip 中）；配合 --skip-hash-check 也可用拷贝的 db 文件',
   }),
@@ -89,12 +89,13 @@ export const restoreFlags = {
     zh: '写下 --from-file 旁日志的 etcd 版本，如 3.5.16：它决定哪些事务当时被拒绝',
   }),
   ...momentFlags,
+  time: { ...momentFlags.time, textOption: 'timeText' },
   ...changeFlags,
   keepPassword: { ...keepPasswordFlag, conflicts: ['files-to'] },
   forMirror: text({
     section: 'change',
     value: 'name',
-    conflicts: ['from-file', 'to-file', 'files-to', 'bump-revision', 'safe-bump'],
+    conflicts: ['from-file', 'to-file', 'files-to', 'bump-revision', 'bump'],
     en: 'prepare the restored cluster as the target of the mirror with this name; by default, a mirror has the name of its source cluster',
     zh: '使该名称的镜像从恢复出的状态继续同步；镜像默认与其集群同名',
   }),
@@ -113,8 +114,8 @@ export const restoreFlags = {
     // mirror`.
     lineOnly: true,
     conflicts: ['to-file', 'files-to', 'all-members', 'start-files', 'member-config', 'for-mirror'],
-    en: 'replace the data of a stopped single-member etcd in --data-dir; keeps the owner, the membership and the old data, and bumps the revision',
-    zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据，并提升 revision',
+    en: 'replace the data of a stopped single-member etcd in --data-dir; keeps the owner, the membership and the old data',
+    zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据',
   }),
   allowOtherCluster: boolean({
     section: 'member',
@@ -149,4 +150,6 @@ export type RestoreOptions = OptionsOf<typeof restoreFlags> & {
   /** The initial cluster and its token if the user gave them. They are absent if the defaults apply. */
   givenCluster?: string;
   givenToken?: string;
+  /** The value of --time as the user typed it. */
+  timeText?: string;
 };

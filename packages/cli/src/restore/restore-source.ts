@@ -49,9 +49,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   if (fromFile !== undefined) {
     return await planFrom({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
-  // --safe-bump needs to know the cluster's highest revision. With that flag, the daemon is asked to upload all captured changes, even
-  // those after the point in time that is restored.
-  const backups = await openBackups(options, signal, wanted.safeBump === true ? undefined : wanted.to);
+  const backups = await openBackups(options, signal, wanted.to);
   // `foreign` means that another tool wrote the backups.
   if (backups.kind === 'foreign') return await planFrom(backups);
   // If the point in time is not in these backups, `orOtherLayout` adds a hint about another tool's backups to the error.

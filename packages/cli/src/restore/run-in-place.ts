@@ -39,10 +39,12 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using old = await openStoppedMember(given.members[0]!, { isPreview });
-  // `safeBump` is turned off here, because `planInPlace` computes the revision bump itself. The dry-run option `plan` is turned off too.
-  // With it, only some of the backups would be read, but `planInPlace` needs all of them.
-  const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
-  await using source = await planSource({ ...options, ...bump }, signal);
+  // The dry-run option `plan` is turned off. With it, only some of the backups would be read, but `planInPlace` needs all of them.
+  const { bumpRevision = 0, markCompacted } = options;
+  await using source = await planSource(
+    { ...options, markCompacted: markCompacted || bumpRevision > 0, plan: false },
+    signal,
+  );
   const inPlace = planInPlace(source, old, given);
   if (!options.allowOtherCluster) refuseOtherCluster(source, old);
   const { restore, directories } = inPlace;

@@ -1,6 +1,7 @@
-import { copyFileSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { computeMembership, Identities, inspectDataDir } from '@etcd-ops/core';
+import { computeMembership, Identities, inspectDataDir, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { forkedBackups } from '../command-line/testing/forked-backups.ts';
@@ -33,54 +34,62 @@ test.for(['--plan', '--to-file', '--data-dir'])('restore %s says how current the
   ]);
 });
 
-test.each([[[]], [['--skip-hash-check']]])(
-  'after a restore from a file with %j, the flags named for the other members work',
-  async (flags) => {
-    const plan = async (name: string, source: readonly string[]): Promise<Plan> => {
-      const cluster = ['--name', name, '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
-      return JSON.parse(await typeCommand(restoreCommand, ...source, ...cluster, '--plan', '-o', 'json')) as Plan;
-    };
-    await using scratch = tempDir();
-    const file = scratch.file('last night.db');
-    copyFileSync(GOLDEN, file);
-    const first = await plan('m1', ['--from-file', file, ...flags]);
-    const note = first.warnings.find((warning) => warning.startsWith('Every other member'))!;
-    const rest = [...flags, '--revision', String(first.revision)];
-    expect(note.slice(note.indexOf('--from-file'))).toBe(`--from-file '${file}' ${rest.join(' ')}`);
-    expect(await plan('m2', ['--from-file', file, ...rest])).toMatchObject({ revision: first.revision });
-  },
-);
+const PEERS = 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380';
 
-test.each(['repository', 'file'])(
-  'the flags named for the other members have every change to the state of a %s',
-  async (source) => {
-    await using scratch = tempDir();
-    const [file, password] = [scratch.file('last night.db'), scratch.file('password')];
-    copyFileSync(GOLDEN, file);
-    writeFileSync(password, 'today');
-    const storeFlags =
-      source === 'file' ? ['--from-file', file] : ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
-    if (source === 'repository') await typeCommand(importCommand, '--from-files', file, ...storeFlags);
-    const cluster = ['--name', 'm1', '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
-    const changes = `--bump-revision 1000 --mark-compacted --keep-history none --leases drop --target 3.5 --keep-password ${password}`;
-    const words = [...storeFlags, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
-    const { revision, warnings } = JSON.parse(await typeCommand(restoreCommand, ...words)) as Plan;
-    const state =
-      source === 'file' ? `--from-file '${file}' --revision ${revision}` : `--revision ${revision} --timeline 1`;
-    expect(warnings).toContainEqual(expect.stringContaining(`: ${state} ${changes}`));
-  },
-);
+interface Restored {
+  clusterId: string;
+  revision: number;
+  bumped?: { revision: number };
+  otherMembers: { name: string; command: string }[];
+}
 
-test('only a restore into the past without a bump warns of watching clients', async () => {
+const restoreJson = async (...words: string[]): Promise<Restored> =>
+  JSON.parse(await typeCommand(restoreCommand, ...words, '-o', 'json')) as Restored;
+
+/** Returns the flags of a printed command. It must not need quotes. */
+const flagsOf = (command: string): string[] => command.trim().split(' ').slice(2);
+
+test.for([
+  ['a file', ''],
+  ['a file', '--skip-hash-check --revision 70 --no-bump --keep-history 2'],
+  ['a repository', '--initial-cluster-token old --safe-bump'],
+  ['a repository', '--bump-revision 1000 --mark-compacted --leases drop --target 3.5 --only-prefix /'],
+])('after a restore from %s with "%s", the command for the other member gives the same cluster', async (row) => {
+  await using scratch = tempDir();
+  const source = row[0] === 'a file' ? ['--from-file', GOLDEN] : ['--bucket', scratch.path, '--cluster-name', 'prod'];
+  if (row[0] === 'a repository') await typeCommand(importCommand, '--from-files', GOLDEN, ...source);
+  const member = ['--name', 'm1', '--initial-cluster', PEERS, '--data-dir', scratch.file('m1.etcd')];
+  const first = await restoreJson(...source, ...member, ...row[1]!.split(' ').filter(Boolean));
+  expect(first.otherMembers).toEqual([
+    { name: 'm2', command: expect.stringMatching(/ --revision \d+ .*(--bump-revision \d+|--no-bump) /) as string },
+  ]);
+  const { clusterId, revision, bumped } = await restoreJson(...flagsOf(first.otherMembers[0]!.command));
+  expect([clusterId, revision, bumped]).toEqual([first.clusterId, first.revision, first.bumped]);
+  expect(await inspectDataDir({ dataDir: scratch.file('m2.etcd') })).toMatchObject({ kind: 'healthy' });
+});
+
+test('a relative time is refused for one member of several, with commands that work, and nowhere else', async () => {
   await using backups = await forkedBackups();
-  const restore = (...flags: string[]) => typeCommand(restoreCommand, ...backups.flags, ...flags);
-  const warning = /still watch the old etcd.*--safe-bump/s;
-  const past = ['--revision', '24@2'];
-  expect(await restore(...past, '--data-dir', backups.scratch.file('data'), '-o', 'table')).toMatch(warning);
-  expect(await restore(...past, '--to-file', backups.scratch.file('file.db'))).toMatch(warning);
-  expect(await restore('--timeline', '1', '--plan')).toMatch(warning);
-  expect(await restore('--timeline', '2', '--plan')).not.toMatch(warning);
-  expect(await restore(...past, '--safe-bump', '--plan')).not.toMatch(warning);
+  const source = backups.flags.slice(0, -2);
+  const at = (name: string) => ['--initial-cluster', PEERS, '--data-dir', backups.scratch.file(name)];
+  const refusal = await orError(() => restoreJson(...source, '--time', '10m', '--name', 'm1', ...at('m1')));
+  assert(isEtcdOpsError(refusal, 'USAGE'));
+  expect(existsSync(backups.scratch.file('m1'))).toBe(false);
+  const commands = refusal.remedy.split('\n').slice(1);
+  const restored = [await restoreJson(...flagsOf(commands[0]!)), await restoreJson(...flagsOf(commands[1]!))];
+  expect(restored[0]).toMatchObject({ clusterId: restored[1]!.clusterId, bumped: { revision: 1e10 } });
+  await restoreJson(...source, '--time', '10m', '--name', 'm1', ...at('planned'), '--plan');
+  await restoreJson(...source, '--time', '10m', '--all-members', ...at('all'));
+  await restoreJson(...source, '--time', '2026-01-06 01:00', '--name', 'm1', ...at('dated'));
+});
+
+test('history is kept only without the bump, and a mirror needs none', async () => {
+  await using backups = await forkedBackups();
+  const plan = (...flags: string[]) => restoreJson(...backups.flags.slice(0, -2), '--plan', ...flags);
+  await expect(plan('--keep-history', 'all')).rejects.toMatchObject({ remedy: expect.stringContaining('--no-bump') });
+  expect((await plan('--keep-history', 'all', '--no-bump')).bumped).toBeUndefined();
+  expect((await plan('--for-mirror', 'prod')).bumped).toBeUndefined();
+  expect((await plan('--auto-compaction-retention', '1')).bumped).toBeDefined();
 });
 
 test('a plan warns of a key that does not open the backups, and needs none', async () => {

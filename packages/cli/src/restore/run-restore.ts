@@ -7,22 +7,24 @@ import {
   parseOwner,
   planMemberDirectories,
   previewRestore,
-  sameRevisionWarnings,
-  staleWatchesWarning,
+  otherMemberRestores,
+  refuseCompactedHistory,
+  refuseRelativeTime,
+  withBumpFor,
   asFlags,
   withWarnings,
   type MemberPlan,
   type PlannedRestore,
 } from '@etcd-ops/actions/restore';
-import { isDefaultMember, type RestoreOptions as CoreRestoreOptions, type Warning } from '@etcd-ops/core';
-import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
-import { asOfFlags } from '../options/as-of-option.ts';
-import { flagWords } from '../options/flag-words.ts';
+import { isDefaultMember, type RestoreOptions as CoreRestoreOptions } from '@etcd-ops/core';
+import { ownText } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
+import { formatMemberCommand } from './member-command.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';
 import { requireMembers } from './require-members.ts';
 import { planSource } from './restore-source.ts';
+import { asFlag } from './state-changes.ts';
 import { emitText } from '../output/emit.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 
@@ -34,21 +36,25 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
   // Wrong member flags are refused before any backup is read.
   planMemberDirectories(options);
+  // A mirror continues from the restored revision, and its target has no clients yet.
+  const wanted = options.forMirror === undefined ? options : { ...options, bump: false };
+  const { bump, bumpRevision, keepHistory } = wanted;
+  refuseCompactedHistory({ bump, bumpRevision, keepHistory }, asFlag);
   using cancel = cancelOnSignal();
-  await using planned = await planSource(options, cancel.signal);
+  await using source = await planSource(wanted, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
-  // Warn that clients' watches may miss changes after the restore. Skip the warning when restoring the target of a mirror, because that new
-  // cluster has no clients yet.
-  const staleWatches = options.forMirror === undefined ? staleWatchesWarning(planned, asFlags) : undefined;
   if (toFile !== undefined) {
     const written = await withProgress(options.progress, (onProgress) =>
-      applyRestoreToFile(planned, toFile, { signal, onProgress }),
+      applyRestoreToFile(source, toFile, { signal, onProgress }),
     );
-    return emitFile(written, { ...planned, staleWatches }, output);
+    return emitFile(written, source, output);
   }
-  await requireMembers(planned, options, signal);
-  const { members, recordedClientUrls } = chooseMembers(planned, options);
+  await requireMembers(source, options, signal);
+  const { members, recordedClientUrls } = chooseMembers(source, options);
+  const planned = withBumpFor(source, { ...members, dataDirs: members.members });
+  if (!options.plan) refuseRelativeTime(options.timeText, { planned, members }, formatMemberCommand);
+  const otherMembers = otherMemberRestores(planned, members, formatMemberCommand);
   const plannedWithNotes = withMemberNotes(planned, members, options);
   // The code for start files is loaded only if needed. It imports the YAML library, which takes longer to load than a small restore takes
   // to run.
@@ -59,7 +65,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const starts = (await startFilesModule?.planMemberStarts(members, plannedWithNotes, startOptions)) ?? [];
   if (options.plan) {
     const forecast = await previewRestore(plannedWithNotes, members, previewOptions(options, signal));
-    return emitPlan({ ...forecast, staleWatches }, members, options);
+    return emitPlan({ ...forecast, otherMembers }, members, options);
   }
 
   const destination = {
@@ -74,7 +80,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     applyClusterRestore(plannedWithNotes, destination, { signal, onProgress }),
   );
   const startFiles = (await startFilesModule?.writeFiles(starts, options)) ?? [];
-  emitReport(report, { ...plannedWithNotes, staleWatches }, { startFiles, output, verbose: options.verbose });
+  emitReport(report, { ...plannedWithNotes, otherMembers }, { startFiles, output, verbose: options.verbose });
   const isCopy = (planned.recordedMembers?.length ?? 0) > 1 && members.initialCluster.every(isDefaultMember);
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0, isCopy))}`);
 }
@@ -93,28 +99,13 @@ async function lastKeysFor(
 }
 
 function withMemberNotes(planned: PlannedRestore, members: MemberPlan, options: RestoreOptions): PlannedRestore {
-  const withHints = withWarnings(planned, sameRevisionHints(planned, members, options));
   const otherMembersNotes = otherMembersWarnings(planned, members, options, asFlags);
-  if (options.output !== 'json') return withWarnings(withHints, otherMembersNotes);
+  if (options.output !== 'json') return withWarnings(planned, otherMembersNotes);
   // In JSON, the note about the cluster's other members goes into `origin`, because scripts may treat any warning as a failure.
-  const { origin } = withHints;
+  const { origin } = planned;
   return origin && otherMembersNotes[0]
-    ? { ...withHints, origin: { ...origin, otherMembers: otherMembersNotes[0].text } }
-    : withHints;
-}
-
-/** If only some members are restored here, returns hints with the flags that restore exactly the same data for the other members. */
-function sameRevisionHints(planned: PlannedRestore, members: MemberPlan, options: RestoreOptions): Warning[] {
-  const { fromFile, skipHashCheck, fromVersion, forMirror, keepPassword } = options;
-  const file = fromFile === undefined ? undefined : { fromFile, skipHashCheck, fromVersion };
-  // All members must have identical data, including a mirror's position keys and the passwords from --keep-password.
-  return sameRevisionWarnings(
-    planned,
-    members,
-    (state) =>
-      shellLine([...restoreFlagWords({ ...state, forMirror, keepPassword }), ...flagWords(options, asOfFlags)]),
-    file,
-  );
+    ? { ...planned, origin: { ...origin, otherMembers: otherMembersNotes[0].text } }
+    : planned;
 }
 
 export function previewOptions({ identityFile = [], identityCommand, tempDir }: RestoreOptions, signal: AbortSignal) {

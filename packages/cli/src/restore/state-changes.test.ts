@@ -15,12 +15,13 @@ async function changesOf(...line: string[]): Promise<StateChanges> {
 
 describe('changes to the restored state', () => {
   test.each([
-    { line: [], is: { bumpRevision: undefined, safeBump: false, leases: 'renew', clearAlarms: false } },
+    { line: [], is: { bumpRevision: undefined, safeBump: true, leases: 'renew' } },
     { line: ['--bump-revision', '5', '--mark-compacted'], is: { bumpRevision: 5 } },
     { line: ['--bump-revision', '0'], is: { bumpRevision: undefined } },
+    { line: ['--no-bump'], is: { safeBump: false, bumpRevision: undefined } },
     { line: ['--safe-bump'], is: { safeBump: true, bumpRevision: undefined } },
     { line: ['--safe-bump', '--mark-compacted'], is: { safeBump: true } },
-    { line: ['--leases', 'drop', '--clear-alarms'], is: { leases: 'drop', clearAlarms: true } },
+    { line: ['--leases', 'drop', '--clear-alarms'], is: { leases: 'drop' } },
     { line: ['--keep-history', '2h'], is: { keepHistory: { kind: 'duration', ms: 7_200_000 } } },
     { line: ['--auto-compaction-retention', '1'], is: { keepHistory: { kind: 'duration', ms: 3_600_000 } } },
     {
@@ -38,7 +39,9 @@ describe('changes to the restored state', () => {
 
   test.each([
     { line: ['--bump-revision', '5'], says: '--bump-revision needs --mark-compacted' },
-    { line: ['--mark-compacted'], says: 'has no effect without a revision bump' },
+    { line: ['--bump-revision=5', '--mark-compacted', '--safe-bump'], says: 'contradict each other' },
+    { line: ['--bump-revision=5', '--mark-compacted', '--no-bump'], says: '--no-bump contradict each other' },
+    { line: ['--no-bump', '--mark-compacted'], says: 'has no effect without a revision bump' },
     { line: ['--bump-revision', '0', '--mark-compacted'], says: 'has no effect without a revision bump' },
     { line: ['--leases', 'drop', '--lease-unknown-ttl', '60s'], says: 'contradict each other' },
     { line: ['--lease-unknown-ttl', '1500ms'], says: '1.5s is not valid' },
@@ -50,12 +53,11 @@ describe('changes to the restored state', () => {
   });
 
   test.each([
-    ['--bump-revision=5', '--mark-compacted', '--safe-bump'],
     ['--before-delete', 'k', '--before-delete-prefix', 'p'],
     ['--before-delete', 'k', '--revision', '3'],
     ['--before-delete-prefix', 'p', '--time', '2026-11-20T06:00:00Z'],
     ['--before-delete', 'k', '--snapshot', 's'],
-    ['--from-file', 'f', '--safe-bump'],
+    ['--for-mirror', 'm', '--safe-bump'],
   ])('%s %s %s %s', async (...line) => {
     const error = await changesOf(...line.filter((word) => word !== undefined)).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(UsageError);

@@ -4,7 +4,8 @@ import type { ChangeOptions } from '../options/moment-options.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 
 /** Formats a field of the request as its flag, such as `--bump-revision 1000`, for error messages. */
-const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undefined ? '' : ` ${value}`}`;
+export const asFlag: SayChange = (name, value) =>
+  value === false ? `--no-${flagName(name)}` : `--${flagName(name)}${value === undefined ? '' : ` ${value}`}`;
 
 /**
  * Converts the flags that change the restored state to the fields of a request.

@@ -60,7 +60,7 @@ const FINDINGS_ZH: Readonly<Record<Finding['id'], string>> = {
   quota:
     '恢复出的数据库超出配额，etcd 会拒绝写入。请调大集群的 --quota-backend-bytes 或删除键；恢复出的集群同样需要更大的配额。',
   boot: 'etcd 未能在恢复结果上提供服务。请恢复到一个目录并在其上启动 etcd，查看完整日志。',
-  write: '恢复出的 etcd 拒绝写入。集群的告警会随备份恢复：见 `etcd-ops members` 和 `restore --clear-alarms`。',
+  write: '恢复出的 etcd 拒绝写入。请恢复到一个目录并在其上启动 etcd，再用 `etcdctl alarm list` 查看原因。',
   check: '恢复出的集群可以使用，但未通过你的检查。',
 };
 

@@ -282,8 +282,6 @@ const TEXTS = {
     `${count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`} not in any backup, so a TTL of ${seconds} s was assumed. The attached keys expire after that time unless a client keeps the lease alive. ${say.option('lease-unknown-ttl')} sets a different TTL.`,
   leaseSearchFailed: ({ key, problem }: { key: string; problem: string }) =>
     `${key} could not be searched for lease TTLs: ${problem}`,
-  alarmsRestored: ({ alarms }: { alarms: readonly string[] }, say: Surface) =>
-    `The backup contains the alarm ${alarms.join(' and ')}, so the new cluster refuses writes, and /health fails, until you run \`etcdctl alarm disarm\`. ${say.option('clear-alarms')} removes the alarms.`,
   historyCutToSize: (facts: DroppedFacts, say: Surface) =>
     `${droppedHistory(facts)}, so that the restored database is about as large as the original was. The backups record that size, but not how far the cluster was compacted at this revision. ${stillInBackups(say)}`,
   historyCutToQuota: (facts: DroppedFacts, say: Surface) =>
@@ -296,8 +294,6 @@ const TEXTS = {
     `The restore needs about ${megabytes(facts.neededBytes)} on the disk of ${facts.path}, which has ${megabytes(facts.freeBytes)} free. Free up space there, or choose a directory on another disk.`,
   temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
     `Temporary files beside ${path} could not be removed: ${problem}`,
-  sameRevisionForOthers: ({ ask }: { ask: string }) =>
-    `Every other member must get the same revision: ${ask}. Use that revision even if there are newer backups when you restore those members.`,
   formerName: ({ former, cluster }: { former: string; cluster: string }) =>
     `These are backups of ${former}: their folder was copied or renamed to ${cluster}.`,
   plannedByNames: (_facts: Record<string, never>) =>
@@ -307,14 +303,10 @@ const TEXTS = {
   raftSnapshotDamaged: ({ path, rule }: { path: string; rule: string }) =>
     `${path} is damaged (${rule}); etcd uses the previous raft snapshot`,
   hashNotChecked: (_facts: Record<string, never>) => 'No hash was checked, only the structure of the file.',
-  staleWatches: ({ flags }: { flags: string }) =>
-    `The revision goes backwards, so clients that still watch the old etcd keep their cached state and miss new writes. Restart all clients, or restore with ${flags}.`,
   nothingReplaced: ({ path }: { path: string }) =>
     `${path} contained no data. Check that it is the data directory of your etcd.`,
   replacesNewerData: ({ revision }: { revision: number }) =>
     `The old data directory reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after the daemon has uploaded its next incremental backup.`,
-  sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
-    `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
   logMissing: (_facts: Record<string, never>) =>
     `No write-ahead log was found beside the database file. ${WITHOUT_LOG_ADVICE}`,
   logEmpty: ({ walDir }: { walDir: string }) => `${walDir} contains no log. ${WITHOUT_LOG_ADVICE}`,
@@ -333,7 +325,7 @@ const TEXTS = {
   metaPageInvalid: (_facts: Record<string, never>) =>
     'One of the two meta pages is not valid, because a commit to the database was interrupted. etcd can still open the file.',
   alarmHeld: ({ alarm, member }: { alarm: string; member: string }) =>
-    `The file contains the alarm ${alarm} of member ${member}; \`restore --clear-alarms\` removes the alarms.`,
+    `The file contains the alarm ${alarm} of member ${member}; a restore clears it.`,
   logRecordTorn: ({ path, offset, rule }: { path: string; offset: number; rule: string }) =>
     `${path}: the last record, at byte ${offset}, was only partly written (${rule}); etcd discards it.`,
   v2WritesInLog: ({ count }: { count: number }) =>

@@ -1,7 +1,7 @@
 import type { Origin } from './full-manifest.ts';
 import type { FullEntry, TimelineInventory } from './inventory.ts';
 
-/** The smallest bump that `planSafeBump` makes: one minute at 100,000 revisions per second. It always bumps to a multiple of 1,000. */
+/** The smallest safe bump of any release: one minute at 100,000 revisions per second. A safe bump leads to a multiple of 1,000. */
 const SAFE_BUMP_MIN = 6_000_000;
 const SAFE_BUMP_STEP = 1_000;
 /** A jump by a multiple of this counts as a manual bump. Operators use round numbers, such as the 1,000,000,000 in etcd's guide. */

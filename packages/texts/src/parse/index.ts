@@ -4,7 +4,7 @@ export { parsePath } from './paths.ts';
 export { describeMistakenFolder, intendedBucket, parseLocation, type BucketLocation } from './locations.ts';
 export { PROCESSES, SERVICES, type ServiceName } from './service-names.ts';
 export { parseMomentWord, parsePinName, withNewestRevision, type MomentWord } from './times/moment-word.ts';
-export { describeTime, parseTime, type TimeContext, type TypedTime } from './times/parse-time.ts';
+export { describeTime, isRelativeTime, parseTime, type TimeContext, type TypedTime } from './times/parse-time.ts';
 export { formatOffset, LOCAL_ZONE, namedZone, type Zone } from './times/zones.ts';
 export { TimeError } from './times/time-error.ts';
 export {

@@ -1,17 +1,9 @@
 import type { PlanAnswer } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { describeHostRestore, hostStartRequest } from './host-restore-request.ts';
+import { describeHostRestore } from './host-restore-request.ts';
 
 const host = { member: 'a', pool: 'a', dataDir: '/restored/a' };
 const initialCluster = 'a=http://a:2380,b=http://b:2380';
-
-test('members with other data belong to another cluster, so that etcd keeps them apart', () => {
-  const tokenOf = (state: object): unknown =>
-    hostStartRequest('prod', { revision: 7, timeline: 1, initialCluster, host, ...state }).token;
-  expect(tokenOf({ host: { ...host, member: 'b' } })).toBe(tokenOf({}));
-  const others = [{ revision: 8 }, { timeline: 2 }, { continuesAt: 1000 }, { continuesAt: 2000 }].map(tokenOf);
-  expect(new Set([tokenOf({}), ...others]).size).toBe(5);
-});
 
 test('beside a repository, the command for each host restores its member from there', () => {
   const plan = { revision: 7, timeline: 1, deltas: [], bytesToFetch: 1, expectedDbBytes: 1, warnings: [] };
@@ -28,8 +20,8 @@ test('beside a repository, the command for each host restores its member from th
     ['a', 'b'].map(
       (name) =>
         'etcd-ops restore --bucket /backups --cluster-name prod --revision 7 --timeline 1 --bump-revision 993 --mark-compacted ' +
-        `--clear-alarms --name ${name} --data-dir /restored/${name} --initial-cluster ${initialCluster} ` +
-        `--initial-cluster-token ${token}-1-7-1000`,
+        `--name ${name} --data-dir /restored/${name} --initial-cluster ${initialCluster} ` +
+        `--initial-cluster-token ${token}`,
     ),
   );
 });

@@ -1,19 +1,24 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import { newClusterToken } from '@etcd-ops/core';
 import type { HostRestoreBody, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { parseRestoreChanges, equivalentCommand, summarizePlan, type CommandReach } from './restore-request.ts';
+import {
+  bumpField,
+  parseRestoreChanges,
+  equivalentCommand,
+  summarizePlan,
+  type CommandReach,
+} from './restore-request.ts';
 
 /**
  * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `body` is the restore form that the user
- * submitted, and `pool` selects the restorer services on that host. If clients watch the cluster (`isWatched`), the restore bumps the
- * revision (`safeBump`).
+ * submitted, and `pool` selects the restorer services on that host.
  */
 export function hostPlanRequest(
   cluster: string,
   body: HostRestoreBody,
   { member, pool, dataDir }: RestoreHost,
 ): object {
-  const { revision, timeline, isWatched: safeBump, initialCluster } = body;
+  const { revision, timeline, isWatched, initialCluster } = body;
   return {
     cluster,
     pool,
@@ -22,18 +27,15 @@ export function hostPlanRequest(
     dataDirs: [{ member, dataDir }],
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
-    ...(safeBump ? { safeBump } : {}),
+    ...bumpField(isWatched, body),
   };
 }
 
 /** Builds the `etcdops.restore` request for the restorer on one member's host. `continuesAt` is the bumped revision, if any. */
 export function hostStartRequest(cluster: string, start: HostRestoreStart): ReturnType<typeof hostRestoreRequest> {
-  const { revision, timeline, continuesAt, token: planToken = 'etcd-ops', initialCluster, host } = start;
+  const { revision, timeline, continuesAt, token = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
-  // etcd derives the cluster ID from the cluster token. Include the restored revision and its timeline in the token. A member that is
-  // restored to a different point in time then gets a different cluster ID, and the other members reject it.
-  const token = [planToken, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, {
     initialCluster,
     token,

@@ -42,7 +42,7 @@ test('the command for a snapshot file has every flag of the store, or asks the f
   const commandWith = (reach: CommandReach): string =>
     describeRestore(plan, { cluster: 'prod', body, restoreMs: undefined, ...reach }).command.join(' ');
   expect(commandWith({ flags: ['--storage-provider', 'S3', '--bucket', 'b'] })).toBe(
-    'etcd-ops restore --storage-provider S3 --bucket b --cluster-name prod --revision 7 --timeline 2 --safe-bump --to-file prod-7.db',
+    'etcd-ops restore --storage-provider S3 --bucket b --cluster-name prod --revision 7 --timeline 2 --to-file prod-7.db',
   );
   expect(commandWith({ flags: [], nats: { servers: ['nats://nats:4222'] } })).toMatch(
     /^nats --server nats:\/\/nats:4222 .*"snapshotFile":true/,

@@ -6,7 +6,7 @@ import { natsCommand, type NatsReach } from './nats-command.ts';
 
 /** Converts the console's restore form into a NATS request to the restorer service. */
 export function restoreRequest(cluster: string, body: RestoreBody): Omit<PlanRequest, 'passwordHashes'> {
-  const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = body;
+  const { revision, timeline, members, asFile, isWatched, token = newClusterToken() } = body;
   return {
     cluster,
     token,
@@ -16,10 +16,16 @@ export function restoreRequest(cluster: string, body: RestoreBody): Omit<PlanReq
     initialCluster: initialCluster(body),
     dataDirs: members.map(({ name, dataDir }) => ({ member: name, dataDir })),
     ...(asFile === undefined ? {} : { snapshotFile: asFile }),
-    // Bump the revision if requested. Watching clients would miss changes if etcd's revision fell below the last revision that they saw.
-    // The bump also marks the old revisions as compacted.
-    ...(safeBump ? { safeBump } : {}),
+    ...bumpField(isWatched, body),
   };
+}
+
+/** Returns the field that turns the revision bump off if no client watches the cluster, unless `changes` specifies a bump. */
+export function bumpField(isWatched: boolean | undefined, body: Pick<RestoreBody, 'changes'>): { bump?: boolean } {
+  const { bump, safeBump, bumpRevision, keepHistory } = parseRestoreChanges(body);
+  if ((bump ?? safeBump ?? bumpRevision) !== undefined || isWatched === undefined) return {};
+  // A request that keeps history must state its choice.
+  return isWatched && keepHistory === undefined ? {} : { bump: isWatched };
 }
 
 /** Validates the options that change the restored state. @throws EtcdOpsError USAGE if `changes` contains any other option. */
@@ -70,10 +76,8 @@ export function summarizePlan(
   expectedMs: number | undefined,
 ): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, freshness, bumped } = plan;
-  // Hide two warnings that refer to fields of the NATS request. They do not apply to the console, where the user enters the members in a
-  // form.
-  const isShown = (_: unknown, index: number): boolean =>
-    !['otherMembers', 'sameRevisionForOthers'].includes(plan.warningFacts?.[index]?.id ?? '');
+  // Hide the warning that refers to fields of the NATS request. In the console, the user enters the members in a form.
+  const isShown = (_: unknown, index: number): boolean => plan.warningFacts?.[index]?.id !== 'otherMembers';
   return {
     revision,
     timeline,

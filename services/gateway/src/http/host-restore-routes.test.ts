@@ -70,7 +70,7 @@ test('each member is restored by its own restorer, all to the planned data, and 
     expect.arrayContaining(['etcd', '--name=m2', '--data-dir=/restored/prod/m2']),
   );
   // With its pool, because the answer then shows whether that has a restorer.
-  expect(asked['etcdops.plan']).toMatchObject([{ pool: 'm1', safeBump: true }, { pool: 'host-b' }]);
+  expect(asked['etcdops.plan']).toMatchObject([{ pool: 'm1' }, { pool: 'host-b' }]);
 
   const { revision, timeline, continuesAt } = plan;
   for (const host of HOSTS) {
@@ -106,7 +106,6 @@ test('tasks, pins and restores reach the restorers as they were requested', asyn
   const restore = {
     cluster,
     ...state,
-    safeBump: true,
     leases: 'drop',
     initialCluster: 'm1=http://10.0.0.1:2380',
     dataDirs: [{ member: 'm1', dataDir: '/restored/m1' }],

@@ -14,8 +14,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     return;
   }
   await fillMember(inPlaceTarget(settings), async (staged) => {
-    // Clear the alarms, because an alarm of the old cluster would keep the restored cluster from accepting writes.
-    const changes = { bumpRevision: settings.jobBumpRevision, markCompacted: true, clearAlarms: true };
+    const changes = { bumpRevision: settings.jobBumpRevision, markCompacted: true };
     await using planned = await planFrom(store, settings, changes, signal);
     const destination = {
       dataDirs: [{ member: settings.jobMember, ...staged }],

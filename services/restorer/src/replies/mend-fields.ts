@@ -76,7 +76,7 @@ function normalizeName(name: string): string {
 function fieldMeant(typed: string, shape: Shape): string | undefined {
   const known = Object.keys(shape);
   const name = [typed, SYNONYMS.get(normalizeName(typed))].find((one) => one !== undefined && known.includes(one));
-  // Do not guess which field a negated name such as `noSafeBump` means, because the most similar field, `safeBump`, does the opposite.
+  // Do not guess which field a negated name such as `noBump` means, because the most similar field, `bump`, does the opposite.
   // The lookahead exempts `until`.
   return name ?? (/^(?:no|un(?!t))/i.test(typed) ? undefined : nameMeant(typed, known));
 }

@@ -39,10 +39,3 @@ test.each<[string, Fields, Fields, Fields]>([
   expect(propose(endpoint, fields)[0]!.fields).toEqual({ cluster: 'prod', ...whole });
   expect(propose(endpoint, fields, 'below')[0]!.fields).toEqual({ cluster: 'prod', ...partial });
 });
-
-test.each([{ safeBump: false }, { bumpRevision: 0 }, { allMembers: true }, { dataDir: '/data' }])(
-  'no proposal for %j compacts the copy',
-  (fields) => {
-    expect(JSON.stringify(propose('restore', fields))).not.toMatch(/"(?:safeBump|markCompacted)":true/);
-  },
-);

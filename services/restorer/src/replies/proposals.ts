@@ -18,7 +18,6 @@ const MOMENT_FIELDS = [
   ...'beforeDelete beforeDeletePrefix beforeDeleteNamespace beforeDeleteSelected'.split(' '),
 ];
 const PATH_FIELDS = ['dataDir', 'dataDirs', 'walDir', 'startFiles'];
-const BUMP_FIELDS = ['safeBump', 'bumpRevision', 'markCompacted'];
 
 /**
  * Lists corrected versions of a refused request, with the most likely first. These rules always hold:
@@ -99,17 +98,11 @@ function restoreProposals(given: Proposal, root: string | undefined): Proposal[]
       'The suggested command adds "markCompacted", which discards the older revisions of the restored data.',
     );
   }
-  let allMembers = changed(
+  const allMembers = changed(
     base,
     { allMembers: true },
     'The field "allMembers" makes the restore write a data directory for each member.',
   );
-  // Add a safe bump only if the user has chosen neither a bump, nor paths, nor the members.
-  if (![...BUMP_FIELDS, ...PATH_FIELDS, 'allMembers'].some(has)) {
-    const note =
-      'The field "safeBump" bumps the revision and compacts the restored data, so that Kubernetes and other watching clients reload their caches.';
-    allMembers = changed(allMembers, { safeBump: true }, note);
-  }
   const newDirNote = `The data is restored into a new directory below ${root}, and the running cluster is not changed.`;
   const allInNewDir = changed(
     withoutFields(allMembers, [...PATH_FIELDS, 'name', 'initialAdvertisePeerUrls']),

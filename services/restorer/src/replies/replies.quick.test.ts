@@ -15,14 +15,13 @@ type Reply = Record<string, unknown> & { error?: Refusal };
 
 const SECRET = 'hunter2';
 const ALL = { allMembers: true, wait: true };
-const FIRST = { ...ALL, safeBump: true };
 const NEW_FOLDER = { dataDir: expect.stringMatching(/root\/restore-\w+$/) as string, wait: true };
 const SHORT = { cluster: undefined, short: true };
 
 /** The subject and the body of a mistake, and those of its correction. Objects get the right cluster, unless they name one. */
 const MISTAKES: [string, string | object, string, object][] = [
-  ['restore', {}, 'restore', FIRST],
-  ['restore', 'test', 'restore', FIRST],
+  ['restore', {}, 'restore', ALL],
+  ['restore', 'test', 'restore', ALL],
   ['restore', '{cluster:test,allMembers:true,revision:2}', 'restore', { ...ALL, revision: '2' }],
   ['restore', { cluster: 'tset', revison: 2, 'all-members': 'yes' }, 'restore', { ...ALL, revision: 2 }],
   ['restore', { dataDir: '/var/lib/etcd', allMembers: true, id: 'mine' }, 'restore', ALL],
@@ -39,7 +38,7 @@ const MISTAKES: [string, string | object, string, object][] = [
   ['restore', { ...ALL, noSafeBump: true }, 'plan', ALL],
   ['restore', { ...ALL, replace: true, revision: 2 }, 'plan', { ...ALL, revision: 2 }],
   ['restore', { ...ALL, target: '3.3' }, 'plan', ALL],
-  ['restore', { ...FIRST, bumpRevision: 10, revision: 2 }, 'plan', { revision: 2 }],
+  ['restore', { ...ALL, bump: true, bumpRevision: 10, revision: 2 }, 'plan', { revision: 2 }],
   ['restore', { passwordHashes: { root: SECRET }, password: SECRET, tokn: SECRET }, 'plan', {}],
   ['restore', { clientUrls: `https://root:${SECRET}@m1.invalid`, key: `-----BEGIN ${SECRET}` }, 'plan', {}],
   ['restore', { ...ALL, time: 'teatime' }, 'list', {}],
@@ -147,9 +146,7 @@ describe('replies to a person', skipFor(missingServers()), () => {
   test('a correction names each change, and keeps the instant of a relative time', async () => {
     const beforeMs = Date.now();
     const { note, request } = (await ask('restore', { cluster: 'tset', when: 'now' })).error!.correction!;
-    expect(note).toMatch(
-      /when was renamed to time.*assumes that you mean the cluster test.*allMembers.*safeBump.*etcdops\.job/,
-    );
+    expect(note).toMatch(/when was renamed to time.*assumes that you mean the cluster test.*allMembers.*etcdops\.job/);
     expect(Date.parse(String(request['time']))).toBeGreaterThanOrEqual(beforeMs);
     expect((await ask('restore', { revison: 9_999 })).error?.correction?.note).toContain('9999 cannot be restored');
     const { message, remedy } = (await ask('restore', { allMembers: true, dataDir: '/var/lib/etcd' })).error!;

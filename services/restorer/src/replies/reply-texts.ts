@@ -15,11 +15,7 @@ export const SENTENCES = [
   'lines',
 ];
 /** The reply fields whose text may suggest a command. */
-const FIELDS_WITH_COMMANDS = [
-  ...SENTENCES,
-  'hint',
-  ...(['notes', 'startNotes', 'staleWatches'] satisfies RestoreField[]),
-];
+const FIELDS_WITH_COMMANDS = [...SENTENCES, 'hint', ...(['notes', 'startNotes'] satisfies RestoreField[])];
 /** The reply fields that hold nested objects, which may themselves contain text for people. */
 const NESTED_FIELDS = new Set(
   'error correction choices failure failures waitingFor summary moment list report undo verdict problems clusters'.split(

@@ -50,7 +50,6 @@ async function compare(world: ChaosWorld, plan: RestorePlan): Promise<{ wrong: s
       dataDirs: [{ member: 'm1', dataDir }],
       initialCluster: parseInitialCluster('m1=http://127.0.0.1:2'),
       token: 'leases',
-      clearAlarms: true,
     });
     using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
     const restored = readLeases(file);

@@ -71,7 +71,6 @@ export async function checkHash(world: ChaosWorld, plan: RestorePlan): Promise<v
       initialCluster: parseInitialCluster('m1=http://127.0.0.1:2'),
       token: 'chaos',
       keepHistory: { kind: 'all' },
-      clearAlarms: true,
     });
     using file = BoltFile.open(join(dataDir, DATABASE));
     const { revision } = plan;

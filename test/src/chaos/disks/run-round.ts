@@ -189,7 +189,7 @@ class Site {
       '--initial-cluster-token',
       TOKEN,
     ];
-    await this.#mustRun(['restore', '--from-file', file, '--data-dir', dataDir, ...member], {});
+    await this.#mustRun(['restore', '--no-bump', '--from-file', file, '--data-dir', dataDir, ...member], {});
   }
 
   /** Makes etcd write its database to disk. A put makes etcd 3.4 store its index, and a hash request makes every version commit. */

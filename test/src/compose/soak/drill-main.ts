@@ -159,7 +159,7 @@ async function assertExactRestores(fleet: Fleet): Promise<void> {
 }
 
 async function restore({ operator }: Fleet, cluster: string, revision: number): Promise<string> {
-  const request = { cluster, revision, dataDir: `/restored/${cluster}` };
+  const request = { cluster, revision, bump: false, dataDir: `/restored/${cluster}` };
   const { timeoutMs } = WAIT;
   const { id } = await callApi(operator, 'restore', request, { answer: restoreAnswerSchema, timeoutMs });
   const job = await eventually(async () => {

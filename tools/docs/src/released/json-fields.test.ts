@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { JSON_FIELDS } from '../json-fields.ts';
 import { FIXTURES, recordedReleases } from './recorded-interfaces.ts';
+import { RETIRED_FIELDS } from './retired-fields.ts';
 
 /** Returns true if a path is a current field, is the parent of current fields, or is inside an object with arbitrary keys. */
 function isKept(path: string, today: readonly string[]): boolean {
   const own = path.replace(/\.\*$/, '');
+  if (RETIRED_FIELDS.includes(own.split('.').at(-1)!)) return true;
   return today.some(
     (one) =>
       one === own ||

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { computeMembership, FIRST_WAL_NAME, parseInitialCluster, skimLog, type Warning } from '@etcd-ops/core';
+import { FIRST_WAL_NAME, parseInitialCluster, skimLog, type Warning } from '@etcd-ops/core';
 import { encodeModelLog, rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -116,22 +116,20 @@ test('the keys of a file are compared with the data that it replaces, and are ot
 });
 
 test.for([
-  { names: ['a', 'b'], token: 'same', isRaised: true, notes: 0 },
-  { names: ['a'], token: 'same', isRaised: false, notes: 1 },
-  { names: ['a'], token: 'other', isRaised: false, notes: 0 },
-])('the term of $names with the $token token', async ({ names, token, isRaised, notes }) => {
+  { names: ['a', 'b'], isRaised: true },
+  { names: ['a'], isRaised: false },
+])('the raft term of $names is raised: $isRaised', async ({ names, isRaised }) => {
   await using scratch = tempDir();
   const initialCluster = parseInitialCluster('a=http://a.invalid:2380,b=http://b.invalid:2380');
   await using planned = await planClusterRestore(
     { to: { kind: 'revision', revision: 3 } },
     { backups: await sampleBackups(scratch.file('store')) },
   );
-  planned.plan.full.manifest.clusterId = computeMembership(initialCluster, 'same').clusterId.toString(16);
   const dataDirs = names.map((member) => ({ member, dataDir: scratch.file(member) }));
-  const result = describeRestore(await applyClusterRestore(planned, { dataDirs, initialCluster, token }));
+  const result = describeRestore(await applyClusterRestore(planned, { dataDirs, initialCluster, token: 'old' }));
   const terms = new Set(await Promise.all(dataDirs.map(({ dataDir }) => termOf(dataDir))));
   expect([...terms].map((term) => term! > 1)).toEqual([isRaised]);
-  expect([result.warnings, result.notes?.length ?? 0]).toEqual([[], notes]);
+  expect([result.warnings, result.notes]).toEqual([[], undefined]);
 });
 
 test('a replaced member keeps a term that is ahead of the clock', async () => {

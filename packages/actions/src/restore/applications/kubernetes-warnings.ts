@@ -1,7 +1,7 @@
 import { isEtcdOpsError, keyText, planRestore, Warning } from '@etcd-ops/core';
 import { type KubernetesState, stateInDatabase, stateInPlan } from '@etcd-ops/undo/deletions';
 import type { PlannedRestore } from '../plan-restore.ts';
-import { isNewestState } from '../stale-watches.ts';
+import { isNewestState } from '../newest-state.ts';
 
 const KEYS_NAMED_MAX = 10;
 

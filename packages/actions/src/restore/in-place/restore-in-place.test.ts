@@ -8,7 +8,7 @@ const given = planMemberDirectories({ name: 'x', initialCluster: 'x=http://x:238
 
 function keptIds(recorded: bigint[], own?: bigint[]) {
   const plan = { revision: 2, warnings: [], full: { manifest: { clusterId: 'ab' } } };
-  const planned = { plan, recordedMembers: recorded.map(member) } as unknown as PlannedRestore;
+  const planned = { plan, changes: {}, recordedMembers: recorded.map(member) } as unknown as PlannedRestore;
   const old = { dataDir: '/data', hasData: own !== undefined, owner: undefined, members: own?.map(member) };
   return planInPlace(planned, old, given).membership;
 }

@@ -18,7 +18,6 @@ import {
   isEtcdOpsError,
   type Membership,
   type MemberSpec,
-  planSafeBump,
   type RestoreAroundReport,
   Warning,
   raisedTerm,
@@ -28,17 +27,12 @@ import { applyClusterRestore, type RestoreDestination } from '../apply-restore.t
 import type { MemberPlan } from '../member-directories.ts';
 import type { PlannedRestore } from '../plan-restore.ts';
 import type { RestoreContext } from '../restore-request.ts';
-import { FILE_BUMP, isNewestState } from '../stale-watches.ts';
+import { isNewestState } from '../newest-state.ts';
+import { withBumpFor } from '../revision-bump.ts';
 import { discardFill, fillMember } from './fill-member.ts';
 import { asideName } from './folder-names.ts';
 import type { StoppedMember } from './stopped-member.ts';
 import { swapMember } from './swap-member.ts';
-
-/**
- * A safety margin for the revision bump. After a crash, clients may have seen revisions that are in the WAL but not in the database. The
- * number of such revisions is far below this margin, because etcd commits its database frequently.
- */
-const UNCOMMITTED_REVISIONS_MAX = 1_000_000;
 
 export interface InPlacePlan {
   restore: PlannedRestore;
@@ -50,16 +44,14 @@ export interface InPlacePlan {
 
 /**
  * Adapts a restore plan to the member whose data it replaces.
- * @param planned A plan that has no revision bump (`--safe-bump`) yet, because the member's old data may require a larger bump.
  * @throws EtcdOpsError MEMBER_ALONE, USAGE.
  */
 export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: MemberPlan): InPlacePlan {
   const membership = keptMembership(planned, old, given);
   const spec = (membership?.members ?? given.initialCluster)[0]!;
   const { dataDir, walDir } = old;
-  const { plan, changes } = planned;
-  const bumpedRevision = raisedRevision(planned, old);
-  const by = bumpedRevision - plan.revision;
+  const { plan } = planned;
+  refuseLowBump(planned, old);
   return {
     old,
     membership,
@@ -69,15 +61,13 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
       members: [{ spec, member: spec.name, dataDir, ...(walDir === undefined ? {} : { walDir }) }],
     },
     restore: {
-      ...planned,
+      // The old data can be ahead of the backups, if an earlier restore bumped the revision and was never backed up.
+      ...withBumpFor({ ...planned, highestSeen: old.revision }, { dataDirs: [spec], initialCluster: [spec] }),
       plan: {
         ...plan,
         warnings: [...plan.warnings, ...oldDataWarnings(planned, old), ...v2Warnings(old.v2Keys ?? [], old)],
       },
       keyEvidence: old.database === undefined ? undefined : { kind: 'database', path: old.database },
-      // Alarms are cleared, because an alarm of the old cluster would prevent the restored cluster from accepting writes.
-      changes: { ...changes, bumpRevision: by, clearAlarms: true },
-      bumped: { by, revision: bumpedRevision },
     },
   };
 }
@@ -154,13 +144,9 @@ function keptMembership(
   return { clusterId, members: [member] };
 }
 
-/**
- * Chooses the revision to bump to. It must exceed the revisions of both the old data and the backups. The old data can be ahead if an
- * earlier restore bumped the revision, and no backup was taken afterwards.
- */
-function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore, old: StoppedMember): number {
-  const oldRevision = old.revision ?? 0;
-  if (bumped !== undefined && bumped.revision <= oldRevision) {
+/** Refuses a bump of the user's choice that does not lead above the revision of the old data. */
+function refuseLowBump({ bumped, changes }: PlannedRestore, { revision: oldRevision = 0 }: StoppedMember): void {
+  if (!changes.safeBump && bumped !== undefined && bumped.revision <= oldRevision) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: `--bump-revision bumps the revision only to ${bumped.revision}, but clients have already seen revision ${oldRevision}`,
@@ -172,10 +158,6 @@ function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore
       },
     });
   }
-  // A snapshot file has no backups (`captured`) from which to compute a safe bump, so it gets a large fixed one.
-  const safeRevision =
-    captured === undefined ? revision + FILE_BUMP : planSafeBump(captured, { revision, nowMs: Date.now() }).revision;
-  return bumped?.revision ?? Math.max(safeRevision, oldRevision + UNCOMMITTED_REVISIONS_MAX);
 }
 
 function oldDataWarnings({ plan, captured }: PlannedRestore, old: StoppedMember): Warning[] {

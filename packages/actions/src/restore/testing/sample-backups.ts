@@ -99,11 +99,15 @@ export async function sampleDataDir(
 ): Promise<string> {
   const [stored = '', logged = ''] = history.split('+');
   mkdirSync(dirname(dataDir), { recursive: true });
-  const backups = { kind: 'file', path: storeOf(stored, `${dataDir}.db`, isAlarmed) } as const;
-  await using planned = await planClusterRestore({ to: { kind: 'latest' }, skipHashCheck: true }, { backups });
+  const backups = { kind: 'file', path: storeOf(stored, `${dataDir}.db`) } as const;
+  await using planned = await planClusterRestore(
+    { to: { kind: 'latest' }, skipHashCheck: true, bump: false },
+    { backups },
+  );
   const initialCluster = parseInitialCluster('m1=http://m1.invalid:2380');
   const dataDirs = [{ member: initialCluster[0]!.name, dataDir }];
   const report = await applyClusterRestore(planned, { dataDirs, initialCluster, token: 'old', isDurable: false });
+  if (isAlarmed) addAlarm(databaseOf(dataDir));
   const wal = encodeModelLog({ memberId: report.members[0]!.id, clusterId }, logged.split(''));
   writeFileSync(join(dataDir, 'member', 'wal', FIRST_WAL_NAME), wal);
   return dataDir;
@@ -145,10 +149,13 @@ function rowsOf(history: string): ModelRow[] {
 
 function storeOf(history: string, path: string, isAlarmed = false): string {
   writeModelStore(path, rowsOf(history), { pageSize: 4_096 });
-  if (!isAlarmed) return path;
+  if (isAlarmed) addAlarm(path);
+  return path;
+}
+
+function addAlarm(path: string): void {
   using writer = BoltWriter.open(path);
   // etcdserverpb.AlarmMember: member 9, CORRUPT.
   writer.replaceBucket('alarm', [{ key: Buffer.from([0x08, 9, 0x10, 2]), value: Buffer.alloc(0) }]);
   writer.commit({ sync: false });
-  return path;
 }

@@ -1,4 +1,5 @@
 import { vi } from 'vitest';
+import { setCurrentCall } from '../../options/call.ts';
 import type { RunnableCommand } from '../../options/define-command.ts';
 import { readCommandLine } from '../command-line.ts';
 
@@ -12,11 +13,14 @@ export async function tryCommand(
   const printed: string[] = [];
   using _notes = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   using _output = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0);
+  setCurrentCall(read);
   try {
     await command.run(read.options, read.argument, read.more);
     return { printed: printed.join('') };
   } catch (error) {
     return { printed: printed.join(''), error: error instanceof Error ? error : new Error(String(error)) };
+  } finally {
+    setCurrentCall(undefined);
   }
 }
 

@@ -85,19 +85,3 @@ export function WhichMoment(props: {
     </Question>
   );
 }
-
-/** Asks whether clients watch the cluster, which decides whether the restore bumps the revision. */
-export function SafeBumpQuestion(props: { safeBump: boolean; setSafeBump: (safeBump: boolean) => void }): ReactNode {
-  const { safeBump, setSafeBump } = props;
-  const texts = useRestoreTexts();
-  return (
-    <Question title={texts.who}>
-      <Choice name="who" isChosen={safeBump} onChoose={() => setSafeBump(true)} title={texts.watched}>
-        {texts.watchedWhy}
-      </Choice>
-      <Choice name="who" isChosen={!safeBump} onChoose={() => setSafeBump(false)} title={texts.unwatched}>
-        {texts.unwatchedWhy}
-      </Choice>
-    </Question>
-  );
-}

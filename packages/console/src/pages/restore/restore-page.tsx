@@ -13,7 +13,7 @@ import { RepairFirst } from './after-restore.tsx';
 import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
 import { HostSummary } from './host-summary.tsx';
-import { Choice, Question, WhichMoment, SafeBumpQuestion } from './question.tsx';
+import { Choice, Question, WhichMoment } from './question.tsx';
 import {
   buildRestoreRequest,
   choicesOf,
@@ -87,7 +87,6 @@ function Wizard({
    */
   const [downloadingPoint, setDownloadingPoint] = useState<Point>();
   const pointToDownload = isDownload ? (isNewest ? (downloadingPoint ?? newest) : moment) : undefined;
-  const [safeBump, setSafeBump] = useKept('safeBump', true);
   const { data: settings } = useSettings(cluster);
   const [typedRoot, setRoot] = useKept<string | undefined>('root', undefined);
   const root = typedRoot ?? `${settings?.restoreRoots[0] ?? '/restored'}/${cluster}`;
@@ -97,7 +96,6 @@ function Wizard({
   const answers = {
     wanted,
     moment: isNewest ? undefined : moment,
-    safeBump,
     fileFolder: `snapshot-${openedAt}`,
     // Use a new folder for each attempt, because directories from an earlier attempt have different data and must not be mixed in.
     root: wanted === 'hosts' ? `${root.replace(/(?<!\/)\/+$/, '')}/restore-${openedAt}` : root,
@@ -164,14 +162,12 @@ function Wizard({
             />
           )}
         </Question>
-        <SafeBumpQuestion safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
       {pointToDownload !== undefined ? (
         <Suspense fallback={<Waiting>{texts.planning}</Waiting>}>
           <RestoreSummary
             cluster={cluster}
             shown={pointToDownload}
-            safeBump={safeBump}
             directories={undefined}
             onBegin={() => setDownloadingPoint(newest)}
           />

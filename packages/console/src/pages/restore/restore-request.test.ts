@@ -16,13 +16,12 @@ const member = (name: string, isLearner = false): ClusterMember => ({
   isLearner,
   peerUrl: `https://${name}:2380`,
 });
-const answers = { moment: undefined, root: '/restored/prod/', safeBump: true } as const;
+const answers = { moment: undefined, root: '/restored/prod/' } as const;
 
 test('a whole cluster has a directory for each voter', () => {
   expect(
     buildRestoreRequest({ ...answers, wanted: 'all' }, votersOf([member('a'), member('b'), member('l', true)])),
   ).toEqual({
-    isWatched: true,
     members: [
       { name: 'a', peerUrl: 'https://a:2380', dataDir: '/restored/prod/a' },
       { name: 'b', peerUrl: 'https://b:2380', dataDir: '/restored/prod/b' },
@@ -40,7 +39,6 @@ test('each host restores its member through the pool that was typed, or that has
   expect(buildHostRestoreRequest(request, typed)).toEqual({
     revision: 7,
     timeline: 2,
-    isWatched: true,
     initialCluster: writePeers(peers),
     hosts: [
       { member: 'a', pool: 'a', dataDir: '/restored/prod/a' },

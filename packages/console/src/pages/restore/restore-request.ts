@@ -12,8 +12,6 @@ export interface Answers {
   root: string;
   /** The name of the directory for a snapshot file. The directory must not exist yet. */
   fileFolder?: string;
-  /** Whether to bump the revision above any that watching clients have seen. */
-  safeBump: boolean;
 }
 
 export interface Peer {
@@ -53,7 +51,7 @@ export function readPeers(text: string): Peer[] | undefined {
  * @param peers The members of the whole cluster.
  */
 export function buildRestoreRequest(
-  { wanted, moment, root, fileFolder = 'snapshot', safeBump }: Answers,
+  { wanted, moment, root, fileFolder = 'snapshot' }: Answers,
   peers: readonly Peer[],
 ): RestoreBody {
   const folder = root.replace(/(?<!\/)\/+$/, '');
@@ -65,8 +63,6 @@ export function buildRestoreRequest(
       dataDir: `${folder}/${wanted === 'file' ? fileFolder : name}`,
     })),
     ...(wanted === 'file' ? { asFile: true } : {}),
-    // The API asks whether clients watch the cluster, and bumps the revision if they do.
-    isWatched: safeBump,
   };
 }
 
@@ -85,11 +81,10 @@ export function isWholeCluster(wanted: Wanted): boolean {
  * member's name.
  */
 export function buildHostRestoreRequest(request: RestoreBody, pools: ReadonlyMap<string, string>): HostRestoreBody {
-  const { revision, timeline, isWatched, members } = request;
+  const { revision, timeline, members } = request;
   return {
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
-    isWatched,
     initialCluster: writePeers(members),
     hosts: members.map(({ name, dataDir }) => ({ member: name, pool: pools.get(name)?.trim() || name, dataDir })),
   };

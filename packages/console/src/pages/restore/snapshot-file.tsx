@@ -19,23 +19,19 @@ export function SnapshotFile(props: {
   cluster: string;
   /** The revision to restore, as `revision@timeline`. */
   at: string;
-  /** Whether to bump the revision above any that watching clients have seen. The API calls this `watched`. */
-  safeBump: boolean;
   onBegin: () => void;
 }): ReactNode {
-  const { cluster, at, safeBump, onBegin } = props;
+  const { cluster, at, onBegin } = props;
   const texts = useRestoreTexts();
   const common = useTexts();
   const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
-  const watched = String(safeBump);
-  const currentOptions = `${at}/${watched}`;
-  /** The options that were selected when the user pressed the button. If the options change, the user must press the button again. */
-  const [requestedOptions, setRequestedOptions] = useState<string>();
-  const isRequested = requestedOptions === currentOptions;
-  if (requestedOptions !== undefined && !isRequested) setRequestedOptions(undefined);
+  /** The point in time that was selected when the user pressed the button. If it changes, the user must press the button again. */
+  const [requestedAt, setRequestedAt] = useState<string>();
+  const isRequested = requestedAt === at;
+  if (requestedAt !== undefined && !isRequested) setRequestedAt(undefined);
   const { data, error, refetch, dataUpdatedAt } = useQuery({
-    queryKey: ['snapshot', cluster, at, watched],
-    queryFn: async () => await ask<SnapshotState>(momentPath(cluster, at, '/snapshot'), { watched }),
+    queryKey: ['snapshot', cluster, at],
+    queryFn: async () => await ask<SnapshotState>(momentPath(cluster, at, '/snapshot')),
     enabled: isRequested,
     // Polling stops after a failure, because another request would restart the work. Only the user retries.
     refetchInterval: ({ state: { status, data: last } }) =>
@@ -52,7 +48,7 @@ export function SnapshotFile(props: {
           disabled={isLimited}
           aria-describedby={noteId}
           onClick={() => {
-            setRequestedOptions(currentOptions);
+            setRequestedAt(at);
             onBegin();
           }}
         >
@@ -64,7 +60,7 @@ export function SnapshotFile(props: {
   }
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
   if (data?.state === 'ready') {
-    const href = `${ROOT_PATH}api/v1/${momentPath(cluster, at, '/snapshot/file')}?${new URLSearchParams({ watched }).toString()}`;
+    const href = `${ROOT_PATH}api/v1/${momentPath(cluster, at, '/snapshot/file')}`;
     // If the file is written again, it counts as a new file and is downloaded again.
     return (
       <Ready key={dataUpdatedAt} file={data} readyMs={dataUpdatedAt} href={href} onWriteAgain={() => void refetch()} />

@@ -10,7 +10,7 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { shellCommand } from '@etcd-ops/texts';
 import { RepairFirst, StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
-import { Choice, Question, WhichMoment, SafeBumpQuestion } from './question.tsx';
+import { Choice, Question, WhichMoment } from './question.tsx';
 import { directoriesCommand } from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
@@ -32,7 +32,6 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
   // `useKept` preserves the answers across reloads.
   const [isNewest, setIsNewest] = useKept('isNewest', at === undefined);
   const [isFile, setIsFile] = useKept('isFile', true);
-  const [safeBump, setSafeBump] = useKept('safeBump', true);
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
   /**
@@ -75,11 +74,9 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
           )}
         </Question>
         {!isFile && <StillRuns cluster={cluster} />}
-        <SafeBumpQuestion safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
       <RestoreSummary
         cluster={cluster}
-        safeBump={safeBump}
         shown={point}
         directories={directories}
         onBegin={() => setDownloadingPoint(newest)}
@@ -96,20 +93,18 @@ function newClusterToken(): string {
 export function RestoreSummary(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
-  safeBump: boolean;
   /** The data directories to restore, or undefined for a snapshot file. */
   directories: { members: string; directory: string; token: string } | undefined;
   onBegin: () => void;
 }): ReactNode {
-  const { cluster, shown, safeBump, directories, onBegin } = props;
+  const { cluster, shown, directories, onBegin } = props;
   const texts = useRestoreTexts();
   const at = `${shown.revision}@${shown.timeline}`;
   const { data, error, refetch } = useQuery({
-    queryKey: ['snapshot-plan', cluster, at, safeBump],
+    queryKey: ['snapshot-plan', cluster, at],
     queryFn: async () => {
-      const query = { watched: String(safeBump) };
       // Store the plan together with its point in time. While a new plan loads, the old plan is then still shown with the matching command.
-      return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'), query)) };
+      return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'))) };
     },
     placeholderData: keepPreviousData,
   });
@@ -124,7 +119,7 @@ export function RestoreSummary(props: {
         {data === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
         {data !== undefined && <PlanFacts plan={data} write={directories === undefined ? texts.fileOf : texts.dirOf} />}
         {directories === undefined ? (
-          <SnapshotFile cluster={cluster} at={at} safeBump={safeBump} onBegin={onBegin} />
+          <SnapshotFile cluster={cluster} at={at} onBegin={onBegin} />
         ) : (
           <p className="soft small">
             {texts.commandHere} {texts.newCluster}

@@ -16,7 +16,7 @@ const before: Record<string, Record<string, string>> = {
   cluster: { clusterVersion: '3.7.0', downgrade: '{}' },
 };
 
-function rewritten(target: EtcdTarget, clearAlarms = false): Record<string, Record<string, string>> {
+function rewritten(target: EtcdTarget): Record<string, Record<string, string>> {
   const after: Record<string, Record<string, string>> = {};
   const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
   const entries = (bucket: string): BucketEntry[] =>
@@ -30,7 +30,7 @@ function rewritten(target: EtcdTarget, clearAlarms = false): Record<string, Reco
     after[name] = Object.fromEntries(rows.map(({ key, value }) => [text(key), text(value)]));
   };
   const leases = [{ key: Buffer.from('12345678'), value: Buffer.from('L') }];
-  rewriteStoreBuckets({ bucketEntries: entries }, { replaceBucket }, { membership, target, leases, clearAlarms });
+  rewriteStoreBuckets({ bucketEntries: entries }, { replaceBucket }, { membership, target, leases });
   return after;
 }
 
@@ -71,9 +71,8 @@ test('an older target gets only fields that it supports', () => {
   expect(rewritten('3.4')['cluster']!['clusterVersion']).toBe('3.4.0');
 });
 
-test('alarms are removed only on request', () => {
-  expect(rewritten('3.5')['alarm']).toBeUndefined();
-  expect(rewritten('3.5', true)['alarm']).toEqual({});
+test('alarms are removed', () => {
+  expect(rewritten('3.5')['alarm']).toEqual({});
 });
 
 test.each([

@@ -29,8 +29,6 @@ export interface StoreBucketsOptions {
   target: EtcdTarget;
   /** All entries of the bbolt bucket `lease`, in ascending key order. */
   leases: readonly BucketEntry[];
-  /** Omits alarms: a NOSPACE alarm in the snapshot would keep the restored cluster read-only. */
-  clearAlarms?: boolean;
 }
 
 /** The keys of the bucket `meta` that a restore sets. All other keys, such as the compact revisions, are kept. */
@@ -38,7 +36,8 @@ const REWRITTEN_META_KEYS = ['consistent_index', 'term', 'confState'];
 
 /**
  * Gives a database the membership of a new cluster (etcd server/storage/schema). It rewrites the buckets `meta`, `members`,
- * `members_removed`, `cluster` and `lease`. It keeps `auth*`, and keeps `alarm` unless `clearAlarms` is set.
+ * `members_removed`, `cluster` and `lease`. It keeps `auth*`. It empties `alarm`, because etcd would enforce the alarms of members that no
+ * longer exist. If the database is still too large, etcd raises NOSPACE again.
  */
 export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, options: StoreBucketsOptions): void {
   const { membership, target } = options;
@@ -50,7 +49,7 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
   sink.replaceBucket('members_removed', []);
   sink.replaceBucket('cluster', clusterEntries(source.bucketEntries('cluster'), target));
   sink.replaceBucket('lease', options.leases);
-  if (options.clearAlarms === true) sink.replaceBucket('alarm', []);
+  sink.replaceBucket('alarm', []);
 }
 
 /** Returns the minor version to restore for, given the etcd version that wrote the database. It is at most the latest known one. */

@@ -89,13 +89,10 @@ export async function writeStoreBuckets(
   }
   const rows = leaseRows(leases, facts, settings);
   const source = { bucketEntries: (name: string) => storedEntries(writer, name, settings.bumpedRevision) };
-  const { clearAlarms = false } = options;
-  if (!clearAlarms && facts.info.alarms.length > 0) warnings.push(alarmWarning(facts.info));
   rewriteStoreBuckets(source, writer, {
     membership: settings.membership,
     target: settings.target,
     leases: rows,
-    clearAlarms,
   });
   if (options.passwordHashes !== undefined) replacePasswords(source, writer, options.passwordHashes);
   if (settings.leases === 'drop' && leases.ttlSeconds.size > 0) {
@@ -124,11 +121,6 @@ export function writeLastKeys(
 
 function unknownTtlWarning(count: number, { leaseUnknownTtlSeconds: seconds }: RestoreSettings): Warning {
   return new Warning('leaseTtlsUnknown', { count, seconds });
-}
-
-/** Builds the warning about restored alarms. etcd enforces them, although the members that raised them are not in the new cluster. */
-function alarmWarning({ alarms }: StoreInfo): Warning {
-  return new Warning('alarmsRestored', { alarms: [...new Set(alarms.map(({ alarm }) => alarm))] });
 }
 
 function leaseRows(leases: LeasePlan, facts: FullFacts, settings: RestoreSettings): BucketEntry[] {

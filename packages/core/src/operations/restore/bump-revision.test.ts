@@ -11,7 +11,6 @@ import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
 import { rowsOfHistory, writeModelStore } from '../../formats/mvcc/testing/model-store.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
 import type { RestoreOptions } from './restore-options.ts';
-import { restoreAround } from './restore-around.ts';
 import { restore } from './restore.ts';
 import { TestRepository } from './testing/repository-of.ts';
 
@@ -87,34 +86,10 @@ describe('restore with a bump', () => {
   });
 });
 
-test('refuses a safe bump for only some members, and names the bump that all can use', async () => {
-  const repository = await makeRepository();
-  const wanted = {
-    store: repository.store,
-    inventory: await repository.inventory(),
-    restoreTo: { kind: 'latest' },
-    initialCluster: ['a', 'b'].map((name) => ({ name, peerUrls: [`http://${name}:2380`] })),
-    token: 'token',
-    safeBump: { nowMs: Date.UTC(2026, 10, 21) },
-  } as const;
-  const some = restoreAround({ ...wanted, dataDirs: [{ member: 'a', dataDir: scratch.file() }] });
-  await expect(some).rejects.toMatchObject({
-    code: 'MEMBER_ALONE',
-    remedy: expect.stringMatching(/--bump-revision \d+ --mark-compacted/),
-  });
-  const all = await restoreAround({
-    ...wanted,
-    dataDirs: ['a', 'b'].map((member) => ({ member, dataDir: scratch.file() })),
-  });
-  expect(all.bumped?.by).toBe(all.safeBump?.by);
-});
-
-test('warns about an alarm in the full, or drops it on request', async () => {
+test('clears an alarm of the full snapshot', async () => {
   // etcdserverpb.AlarmMember: member 9, NOSPACE.
   const alarm = [{ key: Buffer.from([0x08, 9, 0x10, 1]), value: Buffer.alloc(0) }];
-  const kept = await restored(30, {}, alarm);
-  expect(kept.report.warnings.map(String)).toEqual([expect.stringMatching(/alarm NOSPACE, so .*--clear-alarms/)]);
-  const cleared = await restored(30, { clearAlarms: true }, alarm);
+  const cleared = await restored(30, {}, alarm);
   expect(cleared.report.warnings.map(String)).toEqual([]);
   using file = BoltFile.open(cleared.path);
   expect(readStoreInfo(file).alarms).toEqual([]);

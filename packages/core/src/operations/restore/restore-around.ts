@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
-import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
 import { requireOneHistory } from '../../repository/planning/diverged-deltas.ts';
 import type { DeltaEntry, Inventory } from '../../repository/inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
@@ -10,7 +10,6 @@ import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
 import { restore } from './restore.ts';
 import type { BuiltReport, RestoreOptions, RestoreReport } from './restore-options.ts';
-import { planSafeBump, type SafeBump } from './safe-bump.ts';
 import { Warning } from '../../base/warnings.ts';
 
 export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas' | 'leaseObjects' | 'receipt'> {
@@ -18,24 +17,15 @@ export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas
   inventory: Inventory;
   /** True if the user requested exactly the plan's full snapshot, so that no other backup may be used instead. */
   isFixed: boolean;
-  /** A revision bump that was computed to exceed every revision that clients can have seen. It cannot be combined with `bumpRevision`. */
-  safeBump?: SafeBump | undefined;
   /** The receipt to write, as in `restore`. Here, the receipt is built from a `RestoreAroundReport`, which has additional fields. */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
 
-export interface RestoreAroundOptions extends Omit<RestorePlannedOptions, 'plan' | 'isFixed' | 'safeBump'> {
+export interface RestoreAroundOptions extends Omit<RestorePlannedOptions, 'plan' | 'isFixed'> {
   /** The point in time to restore: a revision, a time, a snapshot or the latest state. */
   restoreTo: RestoreTarget;
   /** If true, `latest` means the newest restorable state, even if the listing shows that later revisions were captured. */
   allowOlder?: boolean | undefined;
-  /** Bumps the revision above any that a watch client of the old cluster can have seen. It cannot be combined with `bumpRevision`. */
-  safeBump?: boolean | WantedSafeBump | undefined;
-}
-
-export interface WantedSafeBump {
-  lagMsMin?: number;
-  nowMs?: number;
 }
 
 export interface DamageFound {
@@ -47,8 +37,6 @@ export type RestoreAroundReport = RestoreReport & {
   plan: RestorePlan;
   /** The objects that were found to be damaged during the restore, and were skipped. */
   damaged: DamageFound[];
-  /** The bump chosen for `safeBump`, and why. */
-  safeBump?: SafeBump;
 };
 
 /** The maximum number of attempts. Each one may download a full snapshot again. */
@@ -65,11 +53,10 @@ const PLAN_CODES: readonly ErrorCode[] = [
 
 /** Plans and runs the restore of a point in time, for a caller that has no plan yet. */
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
-  const { restoreTo, allowOlder, safeBump: wanted, ...rest } = options;
+  const { restoreTo, allowOlder, ...rest } = options;
   const { store, inventory, identities, signal } = options;
   const plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
-  const safeBump = bumpFor(wanted, inventory, plan.revision);
-  return await restorePlanned({ ...rest, plan, isFixed: restoreTo.kind === 'snapshot', safeBump });
+  return await restorePlanned({ ...rest, plan, isFixed: restoreTo.kind === 'snapshot' });
 }
 
 /**
@@ -83,17 +70,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
  * that can still be restored. Other errors are as for `restore`.
  */
 export async function restorePlanned(options: RestorePlannedOptions): Promise<RestoreAroundReport> {
-  const { inventory, isFixed, safeBump, receipt, ...rest } = options;
-  if (safeBump !== undefined && rest.bumpRevision !== undefined) {
-    throw new EtcdOpsError('USAGE', {
-      message: {
-        en: 'Specify either a fixed revision bump or an automatic safe bump, but not both',
-        zh: '指定 revision 提升量与自动计算安全的提升量只能二选一',
-      },
-    });
-  }
-  if (safeBump !== undefined) refusePartialBump(safeBump, options);
-  const bump = safeBump === undefined ? {} : { bumpRevision: safeBump.by };
+  const { inventory, isFixed, receipt, ...rest } = options;
   const { store, signal } = options;
   const exclude = new Set<string>();
   const damaged: DamageFound[] = [];
@@ -108,15 +85,14 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
     if (heldPlan.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, heldPlan, options);
     const completeReport = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
-      const chosen = safeBump === undefined ? {} : { safeBump };
-      return { ...report, ...chosen, warnings: [...warnings, ...report.warnings], plan: heldPlan, damaged };
+      return { ...report, warnings: [...warnings, ...report.warnings], plan: heldPlan, damaged };
     };
     try {
       const receiptOption = receipt && {
         receipt: { id: receipt.id, resultOf: (built: BuiltReport) => receipt.resultOf(completeReport(built)) },
       };
       const hints = leaseHintsFor(heldPlan, inventory, exclude);
-      return completeReport(await restore({ ...rest, ...bump, inventory, plan: heldPlan, ...hints, ...receiptOption }));
+      return completeReport(await restore({ ...rest, inventory, plan: heldPlan, ...hints, ...receiptOption }));
     } catch (error) {
       // Give up on any other error, on an object that was already excluded, and after the last attempt.
       if (
@@ -136,39 +112,6 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
       plan = planWithout(options, exclude, plan, error);
     }
   }
-}
-
-/** Computes the safe bump if one is wanted. `true` asks for one with the default settings. */
-function bumpFor(
-  wanted: RestoreAroundOptions['safeBump'],
-  inventory: Inventory,
-  revision: number,
-): SafeBump | undefined {
-  if (wanted === undefined || wanted === false) return undefined;
-  const { lagMsMin, nowMs = Date.now() }: WantedSafeBump = wanted === true ? {} : wanted;
-  return planSafeBump(inventory, { revision, nowMs, lagMsMin });
-}
-
-/**
- * Throws if a safe (automatically computed) revision bump is requested for only some of the members. The computed bump grows with the
- * current time. Members that are restored separately would therefore get different revisions, and would stay inconsistent.
- */
-export function refusePartialBump(
-  { by }: SafeBump,
-  { dataDirs, initialCluster }: Pick<RestoreOptions, 'dataDirs' | 'initialCluster'>,
-): void {
-  if (dataDirs.length >= initialCluster.length) return;
-  throw new EtcdOpsError('MEMBER_ALONE', {
-    message: {
-      en: `The safe revision bump depends on the current time, so members that are restored separately would get different revisions. This restore covers only ${dataDirs.length} of ${initialCluster.length} members`,
-      zh: `安全的 revision 提升量取决于当前时间，分别恢复的成员会得到不同的 revision，而本次只恢复 ${initialCluster.length} 个成员中的 ${dataDirs.length} 个`,
-    },
-    remedy: (say) => ({
-      en: `Restore all members at once, or bump the revision of every member by the same amount. At present, it is safe to bump by ${by} revisions and mark the revisions as compacted (${say.option('bump-revision', by)} ${say.option('mark-compacted')}).`,
-      zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。`,
-    }),
-    facts: { path: dataDirs[0]?.dataDir },
-  });
 }
 
 /** Plans the same restore again, without the damaged objects. A snapshot that the user requested by name is not replaced. */

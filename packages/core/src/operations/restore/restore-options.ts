@@ -84,8 +84,6 @@ export interface RestoreOptions {
    * same keys. This option cannot be combined with `bumpRevision`.
    */
   lastKeys?: ((restored: RestoredStore) => readonly { key: Uint8Array; value: Uint8Array }[]) | undefined;
-  /** Clears the alarms. A restored NOSPACE alarm would keep the new cluster read-only. */
-  clearAlarms?: boolean;
   /** Maps user names to bcrypt hashes, which replace their passwords from the full snapshot. */
   passwordHashes?: Readonly<Record<string, string>> | undefined;
   /** The number of deltas to prefetch. The default is set in `fetchDeltas`. */

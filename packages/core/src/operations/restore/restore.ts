@@ -5,7 +5,6 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
 import type { Provenance } from '../../formats/datadir/receipt.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
-import { decodeAlarm, type StoredAlarm } from '../../formats/mvcc/store-info.ts';
 import { withReadCache } from '../../repository/read-cache.ts';
 import { checkDatabase, writeLastKeys, writeStoreBuckets } from './build-database.ts';
 import { cloneOrCopy, syncFile } from '../../file-io/clone-file.ts';
@@ -13,8 +12,7 @@ import { blaming } from '../../base/damaged-object.ts';
 import { appendToFull } from './append-to-full.ts';
 import { describeDatabase, outcomeWarnings } from './history/database-outcome.ts';
 import { forecastDatabase } from './history/forecast-database.ts';
-import { usableQuota } from './history/history-limits.ts';
-import type { DatabaseOutcome, Quota } from './history/keep-history.ts';
+import type { DatabaseOutcome } from './history/keep-history.ts';
 import { planHistory } from './history/plan-history.ts';
 import type { LeasePlan } from './lease-plan.ts';
 import { MemberStages } from './member-stages.ts';
@@ -143,12 +141,8 @@ async function buildDatabase(
 
   // 2. Write the leases and the membership of the new cluster. Leases need a separate step, because they are not among the watched key
   //    changes.
-  // This also rewrites the `alarm` bucket if it removes an alarm.
-  const alarms = dropOutdatedAlarms(written, history.limits);
   const { leases, warnings } = await phases.run('leases', 0, () =>
-    blaming(options.plan.full.key, () =>
-      writeStoreBuckets(writer, { ...facts, info: { ...facts.info, alarms } }, appended, options, settings),
-    ),
+    blaming(options.plan.full.key, () => writeStoreBuckets(writer, facts, appended, options, settings)),
   );
   writeLastKeys(writer, options, settings, leases);
 
@@ -211,28 +205,4 @@ function bumpOf({ plan }: RestoreOptions, { bumpedRevision }: RestoreSettings): 
 async function hashOf(path: string, signal: AbortSignal | undefined): Promise<NonNullable<RestoreReport['hashKv']>> {
   using file = BoltFile.open(path);
   return await hashKV(file, { signal });
-}
-
-/**
- * Removes the full snapshot's NOSPACE alarm if the restored database is well below its quota, and returns the remaining alarms. If the
- * database is too large after all, etcd raises the alarm again. The alarm is kept if the cluster's real quota is unknown and the restore
- * compacted nothing, because the database may then still be too large.
- */
-function dropOutdatedAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
-  const { alarms } = facts.info;
-  const canBeOutdated = quota.quotaSource !== 'default' || compaction !== undefined;
-  if (!canBeOutdated || writer.fileBytes > usableQuota(quota) || !alarms.some(isNoSpace)) return alarms;
-  const kept = [];
-  const cursor = writer.bucket('alarm')!.cursor();
-  for (let found = cursor.first(); found; found = cursor.next()) {
-    if (!isNoSpace(decodeAlarm(cursor.key))) {
-      kept.push({ key: Buffer.from(cursor.key), value: Buffer.from(cursor.value) });
-    }
-  }
-  writer.replaceBucket('alarm', kept);
-  return alarms.filter((alarm) => !isNoSpace(alarm));
-}
-
-function isNoSpace({ alarm }: StoredAlarm): boolean {
-  return alarm === 'NOSPACE';
 }

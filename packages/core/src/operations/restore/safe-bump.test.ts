@@ -54,54 +54,30 @@ function seenOf(steps: readonly { revisions: number; ms: number }[]): [number, n
 }
 
 describe('planSafeBump', () => {
-  test('starts at the highest revision of any timeline, and adds the highest rate times the time since', () => {
-    const inventory = inventoryOf(
-      [
-        [100_000, START_MS],
-        [350_000, START_MS + 10_000],
-      ],
-      [
-        [90_000, START_MS + 20_000],
-        [91_000, START_MS + 30_000],
-      ],
-    );
-    const bump = planSafeBump(inventory, { revision: 80_000, nowMs: START_MS + 130_000 });
-    // The first and the second delta share one second: 250,001 for 100 s, twice.
-    expect(bump).toMatchObject({
-      highestCaptured: 350_000,
-      ratePerSecond: 250_001,
-      rateIsAssumed: false,
-      lagMs: 100_000,
-      revision: 50_351_000,
-      by: 50_271_000,
-    });
-    expect(bump.explanation).toContain('The highest revision in the backups is 350000');
-    expect(bump.explanation).toContain('bumped by 50271000');
+  test.for([
+    [1, 1e10],
+    [9e9, 1e10],
+    [9e9 + 1, 2e10],
+    [1e10, 2e10],
+    [1e10 + 6_000_050, 2e10],
+  ] as const)('goes from %d to %d without the clock', ([highest, revision]) => {
+    const expected = { revision, by: revision - 1, highestCaptured: highest, lagMs: 0 };
+    // The highest revision may be in an earlier timeline, or in no backup at all.
+    expect(planSafeBump(inventoryOf([[highest, START_MS]], [[1, START_MS]]), { revision: 1 })).toMatchObject(expected);
+    expect(planSafeBump(undefined, { revision: 1, seen: { revision: highest } })).toMatchObject(expected);
   });
 
-  test('assumes a minimum rate, because a slow cluster may have been fast after the last capture', () => {
-    const inventory = inventoryOf([
-      [10, START_MS],
-      [20, START_MS + 10_000],
-    ]);
-    const bump = planSafeBump(inventory, { revision: 20, nowMs: START_MS + 10_000 + 6 * HOUR_MS });
-    expect(bump).toMatchObject({ rateIsAssumed: true, ratePerSecond: 50_000, lagMs: 6 * HOUR_MS });
-    expect(bump.by).toBeGreaterThanOrEqual(2 * 50_000 * 6 * 3_600);
+  test('counts the revision of a damaged backup', () => {
+    const damaged = [{ key: fullEntry({ revision: 1e10, createdAtMs: START_MS }).key, reason: 'rotten' }];
+    expect(planSafeBump({ ...inventoryOf([[10, START_MS]]), damaged }, { revision: 10 }).revision).toBe(2e10);
   });
 
-  test('uses the minimum margin when the clock is before the last capture', () => {
-    const inventory = inventoryOf([
-      [10, START_MS],
-      [20, START_MS + 10_000],
-    ]);
-    expect(planSafeBump(inventory, { revision: 20, nowMs: 0 })).toMatchObject({ lagMs: 60_000, ratePerSecond: 50_000 });
-    expect(planSafeBump(inventory, { revision: 20, nowMs: 0, lagMsMin: HOUR_MS })).toMatchObject({ lagMs: HOUR_MS });
-  });
-
-  test('assumes a time when none is known, and says so', () => {
-    const bump = planSafeBump(inventoryOf([[10, 0]]), { revision: 10, nowMs: START_MS });
-    expect(bump).toMatchObject({ rateIsAssumed: true, ratePerSecond: 50_000, highestCapturedMs: undefined });
-    expect(bump.explanation).toContain('assumed');
+  test('adds the assumed rate for the time since the last backup and one more minute', () => {
+    const inventory = inventoryOf([[20, START_MS]]);
+    const bump = planSafeBump(inventory, { revision: 20, nowMs: START_MS + 40_000 });
+    expect(bump).toMatchObject({ lagMs: 100_000, revision: 10_010_000_000, by: 10_009_999_980 });
+    expect(bump.explanation).toContain('bumped by 10009999980');
+    expect(planSafeBump(inventory, { revision: 20, nowMs: 0 })).toMatchObject({ lagMs: 60_000 });
   });
 
   test('a derived full, or one from a member without a quorum, is no observation of the cluster', () => {
@@ -130,7 +106,7 @@ describe('planSafeBump', () => {
       expect(planSafeBump(damaged, { revision: 20, nowMs })).toEqual(before);
     }
     const inventory = { ...seen, timelines: [{ ...seen.timelines[0]!, fulls: [late] }] };
-    expect(planSafeBump(inventory, { revision: 20, nowMs }).lagMs).toBe(60_000);
+    expect(planSafeBump(inventory, { revision: 20, nowMs }).lagMs).toBe(61_000);
   });
 
   test('when only the creation time is known, the observation was before it', () => {
@@ -139,12 +115,11 @@ describe('planSafeBump', () => {
       const fulls = [withManifest(fullEntry({ revision: 20, createdAtMs: START_MS }), { cause })];
       const alone = { ...inventoryOf([]), timelines: [{ timeline: 1, fulls, deltas: [] }] };
       const bump = planSafeBump(alone, { revision: 20, nowMs });
-      expect(bump).toMatchObject({ lagMs: 124 * HOUR_MS, highestCapturedMs: undefined });
-      expect(bump.explanation).toContain('one day before the newest full snapshot');
+      expect(bump).toMatchObject({ lagMs: 124 * HOUR_MS + 60_000, highestCapturedMs: undefined });
       // Deltas are more precise, and a derived full created later does not change that.
       const seen = deltaEntry({ first: 11, last: 20, lastObservedMs: START_MS - HOUR_MS });
       const beside = { ...alone, timelines: [{ timeline: 1, fulls, deltas: [seen] }] };
-      expect(planSafeBump(beside, { revision: 20, nowMs }).lagMs).toBe(101 * HOUR_MS);
+      expect(planSafeBump(beside, { revision: 20, nowMs }).lagMs).toBe(101 * HOUR_MS + 60_000);
     }
   });
 
@@ -165,28 +140,6 @@ describe('planSafeBump', () => {
           );
           const bumps = [inventory, once, all].map((one) => planSafeBump(one, options).by);
           expect(bumps).toEqual(bumps.toSorted((left, right) => left - right));
-        },
-      ),
-      { numRuns: 300 },
-    );
-  });
-
-  test('covers any burst in the deltas, however they are divided, for the whole time since', () => {
-    fc.assert(
-      fc.property(
-        history,
-        fc.array(fc.boolean(), { minLength: 26, maxLength: 26 }),
-        fc.nat(10 * HOUR_MS),
-        (steps, joins, ms) => {
-          const seen = seenOf(steps);
-          const inRate = (from: number): number => {
-            const [revision, timeMs] = seen[from - 1]!;
-            return seen.findLast(([, at]) => at <= timeMs + 1_000)![0] - revision;
-          };
-          const fastest = Math.max(...steps.map((_, index) => inRate(index + 1)));
-          const [head, lastMs] = seen.at(-1)!;
-          const bump = planSafeBump(merged(inventoryOf(seen), joins), { revision: 1, nowMs: lastMs + ms });
-          expect(bump.revision).toBeGreaterThan(head + (Math.min(fastest, 1_000_000) * ms) / 1_000);
         },
       ),
       { numRuns: 300 },

@@ -118,7 +118,6 @@ const REMEDIES: Readonly<Record<NonNullable<ProofOutcome['failure']>['step'], st
   quota:
     "Increase the cluster's --quota-backend-bytes, or delete keys. A restored cluster needs the larger quota, too.",
   boot: 'Restore into a directory, and start etcd on it to see the complete etcd log.',
-  write:
-    "The cluster's alarms are restored together with its data. Check them with `etcd-ops members`, or use `restore --clear-alarms`.",
+  write: 'Restore into a directory, start etcd on it, and run `etcdctl alarm list` to see why it refuses writes.',
   check: 'The restored cluster works, but does not contain the data that your check command expects.',
 };

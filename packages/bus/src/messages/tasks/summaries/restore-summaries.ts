@@ -20,6 +20,8 @@ export const restoreSummarySchema = lazily(() => {
       bytesFetched: amountSchema,
       databaseBytes: amountSchema,
       dataDirs: texts,
+      /** The ID of the restored cluster, in hex. It is absent for a snapshot file. */
+      clusterId: z.string(),
       leases: z
         .object({ kept: amountSchema, fromDeltas: amountSchema, unknown: texts, dropped: amountSchema })
         .partial(),

@@ -1,0 +1,2 @@
+/** The optional fields that reported a condition that no longer occurs. A program that reads one of them finds it absent, as it had to expect. */
+export const RETIRED_FIELDS = ['staleWatches'];
