@@ -79,8 +79,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
     liveRevision,
     standIns: findStandIns(site, known, request),
   };
-  // A recovery is planned first. An undo is planned only after the check for Kubernetes, on which it depends.
-  const recovery = request.action === 'undo' ? undefined : await planRecovery(observed, opened, context);
+  const planned = request.action === 'undo' ? planUndo(observed) : await planRecovery(observed, opened, context);
   const kubernetes = site.hosts.some(({ disk }) => disk.usedBytes > 0)
     ? await inspectKubernetes(
         site.hosts,
@@ -88,7 +87,6 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
         context.signal,
       )
     : { isKubernetes: false, otherApiServers: undefined };
-  const planned = recovery ?? planUndo(observed, kubernetes);
   // An undo builds its data from the kept directories, so it restores 0 bytes from the backups.
   if (request.action === 'undo' && planned.steps.includes('build')) await refuseFullDisks(observed, 0, context);
   const v2 = planned.steps.includes('swap')

@@ -16,11 +16,11 @@ import { planResume, wasInUse } from './plan-resume.ts';
 
 /**
  * Plans `etcd-ops recover undo`, which reverts the most recent recovery. That recovery kept each host's old data in `member.lost-<keptAs>`.
- * Normally this directory is moved back. If Kubernetes has used the recovered cluster, the old data is restored with a bumped revision
+ * This directory is moved back if no client has used the recovered cluster. Otherwise the old data is restored with a bumped revision
  * instead, and `record.undoes` is set.
  * @throws EtcdOpsError NOTHING_TO_DO; USAGE if the old data is gone, or the members have changed.
  */
-export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernetes: boolean }): StepPlan {
+export function planUndo(observed: ObservedState): StepPlan {
   const { record, hosts } = observed.site;
   if (record === undefined || (typedAction(record) === 'undo' && record.step === 'done')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
@@ -54,7 +54,7 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
     // An unfinished undo with a bump could not be resumed above, so it starts over.
     if (undoes !== undefined) return planUndoWithBump(record, undoes, hosts);
     const putBack = { record: undo, steps: stepsLeft('undo'), isContinued: false };
-    if (!isKubernetes || !wasInUse(observed, record)) return putBack;
+    if (!wasInUse(observed, record)) return putBack;
     // Do not bump the revision if members were left out of the recovery. A bump needs a restore, which changes the cluster id. The members
     // that were left out could then not rejoin.
     return record.absent.length === 0
@@ -79,7 +79,7 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
 }
 
 /**
- * Plans a `recover undo` that bumps the revision. Kubernetes caches ignore changes below the highest revision that they have seen. So the
+ * Plans a `recover undo` that bumps the revision. Watching clients ignore changes below the highest revision that they have seen. So the
  * old data is not moved back unchanged, but restored into a new cluster with a bumped revision. As in a recovery, members whose hosts are
  * off are left out of the new cluster.
  */

@@ -13,6 +13,7 @@ import {
   previousClusterId,
   STEP_NAMES,
   type HostAction,
+  typedAction,
   type HostRecord,
   type StepName,
 } from '@etcd-ops/health/recovery';
@@ -174,6 +175,9 @@ async function run(planned: RebuildPlan, cut: Call['cut']): Promise<void> {
   }
 }
 
+/** Returns the old data from which an undo with a revision bump builds its cluster. */
+const keptData = ({ folders }: ModelHost, { undoes }: HostRecord) => folders.get(`member.lost-${undoes!.keptAs}`);
+
 const CUTS = ['prepare', 'stop-etcd', 'swap', 'put-back', 'start-etcd', 'await-members', 'compare'] as const;
 const calls = fc.record({
   action: fc.constantFrom<HostAction>('cluster', 'quorum', 'quorum', 'undo'),
@@ -202,8 +206,9 @@ test('after any interrupted calls, no newer data is made again, no cluster split
         [wayBack[2], isDiskLost] = [undefined, true];
       }
       const last = hosts[0]!.record;
-      const isOpen = last !== undefined && last.step !== 'done' && (last.action === 'undo' || reached('swap', last));
-      const isSame = isOpen && last.action === call.action && last.wish.join() === call.targetFlags.join();
+      const isOpen =
+        last !== undefined && last.step !== 'done' && (typedAction(last) === 'undo' || reached('swap', last));
+      const isSame = isOpen && typedAction(last) === call.action && last.wish.join() === call.targetFlags.join();
       const first = await plan(call);
       const isStarted = isOpen && reached('start-etcd', last) && hosts[1]!.state !== 'disabled';
       const planned =
@@ -211,7 +216,7 @@ test('after any interrupted calls, no newer data is made again, no cluster split
           ? await plan({ ...call, resume: true })
           : first;
       if (isEtcdOpsError(planned)) {
-        const hasNoRecovery = last === undefined || (last.action === 'undo' && last.step === 'done');
+        const hasNoRecovery = last === undefined || (typedAction(last) === 'undo' && last.step === 'done');
         const isDue = call.action === 'undo' ? hasNoRecovery : isOpen && !isSame && !isStarted;
         expect([planned.code, isDue]).toEqual([call.action === 'undo' ? 'NOTHING_TO_DO' : 'RECOVERY_RUNNING', true]);
         continue;
@@ -228,7 +233,9 @@ test('after any interrupted calls, no newer data is made again, no cluster split
       }
       await run(planned, 'cut' in call ? call.cut : null);
       if (hosts[0]!.record!.step !== 'done') continue;
-      const wanted = call.action === 'undo' ? wayBack : hosts.map(() => newClusterId(planned.record));
+      const { action, undoes } = planned.record;
+      if (undoes !== undefined) expect(hosts.map((host) => keptData(host, planned.record))).toEqual(wayBack);
+      const wanted = action === 'undo' ? wayBack : hosts.map(() => newClusterId(planned.record));
       expect(hosts.map(({ data }) => data)).toEqual(wanted);
       if (!isDiskLost) expect(hosts.map(({ state }) => state)).toEqual(['runs', 'runs', 'runs']);
     }
@@ -418,8 +425,8 @@ test('the record of 0.5 is continued while etcd is stopped, and later only by ch
   expect(await outcomeOf(call)).toBe('RECOVERY_RUNNING');
   expect((await runCall({ ...call, resume: true })).steps).not.toContain('swap');
   expect(await outcomeOf({ ...call, resume: true })).toBe('NOTHING_TO_DO');
-  await runCall({ action: 'undo', targetFlags: [] });
-  expect(host.data).toBe(previousClusterId(recorded));
+  const undo = await runCall({ action: 'undo', targetFlags: [] });
+  expect(keptData(host, undo.record)).toBe(previousClusterId(recorded));
 });
 
 test('a missing user of etcd stops a recovery before its first step, but not its preview', async () => {
@@ -454,8 +461,8 @@ test('a swap that cannot be continued is finished before the disks are read, bec
   await runCall({ action: 'quorum', targetFlags: [], cut: ['read-disks', 0] });
   expect([first.data, second.data]).toEqual([newClusterId(record), newClusterId(record)]);
   await runCall({ action: 'quorum', targetFlags: [] });
-  await runCall({ action: 'undo', targetFlags: [] });
-  expect([first.data, second.data]).toEqual([backedUp, backedUp]);
+  const undo = await runCall({ action: 'undo', targetFlags: [] });
+  expect([first, second].map((host) => keptData(host, undo.record))).toEqual([backedUp, backedUp]);
 });
 
 test('a quorum that is lost again before the end of its recovery is recovered from the new disks', async () => {
