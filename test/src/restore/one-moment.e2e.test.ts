@@ -16,6 +16,7 @@ const WARNINGS: Partial<Record<WarningId, RegExp>> = {
   clocksDiffer: /THE TIME MAY BE WRONG/,
   afterDeletion: /THIS STATE IS AFTER A DELETION/,
   timeAfterLastCapture: /later than the last capture/,
+  timeInPause: /the capture was paused/,
   timeUncertain: /are unknown, but lie between/,
 };
 /** Each situation starts a dozen commands, so most are left to the nightly run. */
@@ -94,7 +95,7 @@ interface Situation {
   isPast?: true;
   clockOffsetMs?: number;
   /** The entry points that reject this point in time. */
-  refusedBy?: string[];
+  refusedBy?: { entryPoints: string[]; code: string };
 }
 
 async function beforeBadWrite({ write, mark, store }: Stage): Promise<Question> {
@@ -150,7 +151,8 @@ const SITUATIONS: Situation[] = [
     name: 'a pause of the capture',
     // Correcting the clock lengthens the pause. A difference of less than a minute gives no warning of its own.
     clockOffsetMs: -45_000,
-    warnings: ['timeUncertain'],
+    warnings: ['timeInPause'],
+    refusedBy: { entryPoints: RESTORES, code: 'TIME_UNCERTAIN' },
     isPast: true,
     arrange: async ({ site, store, restart, correctClock }) => {
       const revision = await store();
@@ -220,7 +222,7 @@ const SITUATIONS: Situation[] = [
   },
   {
     name: 'a future time',
-    refusedBy: ENTRY_POINTS.map(({ name }) => name),
+    refusedBy: { entryPoints: ENTRY_POINTS.map(({ name }) => name), code: 'USAGE' },
     arrange: async ({ store }) => ({
       revision: await store(),
       time: new Date(Date.now() + 8 * 3_600_000).toISOString(),
@@ -231,7 +233,7 @@ const SITUATIONS: Situation[] = [
 describe('every entry point gives the same revision and the same warnings', skipFor(missingServers()), () => {
   test.for(SITUATIONS)('with $name', { timeout: 600_000 }, async (situation, context) => {
     if (NIGHTLY_ONLY !== undefined && !IN_EVERY_RUN.includes(situation.name)) context.skip(NIGHTLY_ONLY);
-    const { arrange, warnings = [], isPast = false, clockOffsetMs = 0, refusedBy = [] } = situation;
+    const { arrange, warnings = [], isPast = false, clockOffsetMs = 0, refusedBy } = situation;
     await using owned = new AsyncDisposableStack();
     const stage = await startStage(owned, clockOffsetMs);
     const arranged = await arrange(stage);
@@ -244,8 +246,8 @@ describe('every entry point gives the same revision and the same warnings', skip
         expect.soft(Number(pattern.exec(output)?.[1]), output).toBe(await new Keys(stage.site.etcd).revision());
         continue;
       }
-      if (revision === undefined || refusedBy.includes(name)) {
-        expect.soft(output, name).toMatch(revision === undefined ? /was not captured/ : /USAGE/);
+      if (revision === undefined || refusedBy?.entryPoints.includes(name) === true) {
+        expect.soft(output, name).toMatch(revision === undefined ? /was not captured/ : refusedBy!.code);
         continue;
       }
       const seen = {
