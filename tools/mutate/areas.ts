@@ -40,6 +40,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'services/watcher/src/capture/pause-detector.test.ts',
     ],
   },
+  times: {
+    files: inFolder('packages/actions/src/moment', 'refuse-time time-after-backups'),
+    tests: ['packages/actions/src/moment/*.test.ts'],
+  },
   losses: {
     files: [
       ...inFolder('packages/core/src', 'repository/lost-state repository/origins operations/moments/trace-origin'),

@@ -6,6 +6,11 @@ export interface OfferedState {
   name: LocalizedText;
 }
 
+/** Returns whether a warning says that the state at the requested time is unknown. */
+export function isUnknownState(warning: { id: string } | undefined): boolean {
+  return warning?.id === 'timeInPause' || warning?.id === 'timeAfterBackups';
+}
+
 /**
  * Returns the states that a user can restore instead of a time whose state is unknown, oldest first.
  * @param facts Those of the error TIME_UNCERTAIN, or of the warnings `timeInPause` and `timeAfterBackups`.

@@ -58,18 +58,23 @@ describe('the console in a browser', skipFor(reason), () => {
     expect(await command.result).toMatchObject({ exitCode: 0 });
   });
 
-  test('warns about a time in a pause of the capture on every page that uses its state', async () => {
+  test('warns about a time in a pause of the capture, and restores only the side that the user chooses', async () => {
     await using folder = tempDir();
     const bucket = folder.file('paused');
     const [store, lastTimed] = [new LocalStore(bucket), shop.newest - 5];
     await putFull(store, shop.snapshot, { etcdVersion: '3.5.16' });
     const timeOf = (revision: number): number => shop.fullMs + (revision > lastTimed ? 600_000 : 0);
-    await putDeltas(store, shop.snapshot, { after: lastTimed - 1, revisionsEach: 3, timeOf });
+    await putDeltas(store, shop.snapshot, {
+      after: lastTimed - 1,
+      revisionsEach: 3,
+      timeOf,
+      currentBefore: () => shop.fullMs,
+    });
     await using paused = await consoleGateway({ ...shop, bucket }, { scratch: folder, pages });
     const site = { address: await listenLocally(paused, 0), gateway: paused };
     const { page, complaints } = await openConsole(browser, site, { viewport: { width: 390, height: 800 } });
     const time = new Date(shop.fullMs + 300_000).toISOString();
-    const warning = page.getByText(`revisions ${lastTimed + 1} to ${shop.newest} are unknown`);
+    const warning = page.getByText(`went from revision ${lastTimed} to ${shop.newest}`);
     const field = page.getByLabel('Point in time').getByRole('textbox');
     await field.fill(time);
     await field.press('Enter');
@@ -81,6 +86,19 @@ describe('the console in a browser', skipFor(reason), () => {
       await page.locator('.moment-panel').getByRole('link', { name: link }).click();
       await page.locator(shown).filter({ has: warning }).waitFor();
       await checkPage(page, `paused${shown.split(' ')[0]}`, { inOneTheme: true });
+      await page.goBack();
+    }
+    for (const side of ['after', 'before']) {
+      await field.fill(time);
+      await field.press('Enter');
+      await warning.waitFor();
+      await page
+        .locator('.moment-panel')
+        .getByRole('link', { name: /^Restore/ })
+        .click();
+      await page.getByRole('button', { name: `Continue with the state ${side} the pause` }).click();
+      await page.getByRole('radio', { name: /^The chosen time/, checked: true }).waitFor();
+      expect(decodeURIComponent(page.url())).toContain(`${side === 'after' ? shop.newest : lastTimed}@1`);
       await page.goBack();
     }
     expect(complaints).toEqual([]);

@@ -147,7 +147,7 @@ const ROWS: readonly Row[] = [
   {
     what: 'a time behind an empty delta',
     damage: ({ deltas }) => truncateSync(deltas.at(-1)!, 0),
-    args: ['--time', '2100-01-01T00:00:00Z'],
+    args: ['--time', 'now'],
     code: 'TIME_NOT_RESTORABLE',
     exitCode: 5,
     says: /The last restorable state before that time is revision \d+ of timeline 1/,

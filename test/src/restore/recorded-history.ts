@@ -9,6 +9,7 @@ import {
   encodeManifest,
   fullKey,
   manifestKey,
+  PauseRecords,
   readLeases,
   readStoreInfo,
   rowsAbove,
@@ -75,6 +76,8 @@ export async function putDeltas(
     codec?: Codec;
     /** When a revision was seen. */
     timeOf?: (revision: number) => number;
+    /** When the capture was last current before a revision. With this option, the deltas record pauses. */
+    currentBefore?: (revision: number) => number;
   },
 ): Promise<string[]> {
   const { after, revisionsEach, overlap = 0, leaseRecords = true, codec = 'none' } = options;
@@ -97,6 +100,11 @@ export async function putDeltas(
     else if (leaseRecords && last === revision) encoder.addLeases(leases);
     if (options.timeOf === undefined) encoder.addTime(last, timeOf(last));
     else for (let seen = from; seen <= last; seen++) encoder.addTime(seen, timeOf(seen));
+    const pauses = new PauseRecords();
+    for (let seen = from; options.currentBefore !== undefined && seen <= last; seen++) {
+      pauses.add(seen, { revision: seen, observedMs: timeOf(seen) }, { currentMs: options.currentBefore(seen) });
+    }
+    encoder.addLeases(pauses.take());
     const { bytes } = encoder.finish();
     const key = deltaKey({
       cluster: CLUSTER,

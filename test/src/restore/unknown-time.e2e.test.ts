@@ -37,12 +37,19 @@ test('a time while the daemon was stopped is restored only by choice', skipFor(m
   await daemon.tasks.store(after);
   expect(await offeredRevisions()).toEqual([before, after]);
   const older = { revision: before, warnings: expect.arrayContaining([expect.stringMatching(UNKNOWN)]) };
-  expect(await repository.json(['restore', '--data-dir', dataDir, '--time', time, '--allow-older'])).toMatchObject(older);
+  expect(await repository.json(['restore', '--data-dir', dataDir, '--time', time, '--allow-older'])).toMatchObject(
+    older,
+  );
   const rollback = ['rollback', '/order', '--plan', '--endpoints', etcd.endpoint, '--time', time];
-  expect(await runCli([...rollback, ...repository.flags])).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(UNKNOWN) });
+  expect(await runCli([...rollback, ...repository.flags])).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(UNKNOWN),
+  });
 
   const ask = async <Answer = RestoreAnswer>(subject: string, fields: object): Promise<Answer> =>
-    (await daemon.tasks.bus.nc.request(`etcdops.${subject}`, JSON.stringify(fields), { timeout: 120_000 })).json<Answer>();
+    (
+      await daemon.tasks.bus.nc.request(`etcdops.${subject}`, JSON.stringify(fields), { timeout: 120_000 })
+    ).json<Answer>();
   const request = { cluster: repository.cluster, time, dataDir: scratch.file('requested') };
   const choices = [before, after].map((revision) => ({ revision, request: { revision, dataDir: request.dataDir } }));
   const refused = { error: { code: 'TIME_UNCERTAIN', choices } };
@@ -57,5 +64,4 @@ test('a time while the daemon was stopped is restored only by choice', skipFor(m
   }
   const read = await ask('get', { cluster: repository.cluster, time, key: '/order' });
   expect(read).toMatchObject({ warnings: older.warnings });
-  console.log(JSON.stringify([reply, allowed, await ask('rollback', { cluster: repository.cluster, time, keys: ['/order'] })], undefined, 1), (await runCli([...restore, '--time', time,'--plan'])).stderr, await runCli([...rollback, ...repository.flags]), await runCli([...rollback, ...repository.flags,'-o','json']));
 });

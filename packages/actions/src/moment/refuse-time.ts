@@ -1,5 +1,12 @@
 import { EtcdOpsError, whyStateIsUnknown, type Surface, type Warning } from '@etcd-ops/core';
-import { formatSpan, isInFuture, whyStateIsUnknownZh, withShownTimes, type LocalizedText } from '@etcd-ops/texts';
+import {
+  formatSpan,
+  isInFuture,
+  isUnknownState,
+  whyStateIsUnknownZh,
+  withShownTimes,
+  type LocalizedText,
+} from '@etcd-ops/texts';
 import { LOCAL_ZONE } from '@etcd-ops/texts/parse';
 import type { WantedMoment } from '../restore/restore-request.ts';
 
@@ -37,9 +44,7 @@ function formatLocal(timeMs: number): string {
  * @throws EtcdOpsError TIME_UNCERTAIN, with the revisions to choose from as the facts `before` and, for a pause, `after`.
  */
 export function refuseUnknownState(warnings: readonly Warning[]): void {
-  const unknown = warnings.find(
-    (one): one is UnknownState => one.id === 'timeInPause' || one.id === 'timeAfterBackups',
-  );
+  const unknown = warnings.find((one): one is UnknownState => isUnknownState(one));
   if (unknown === undefined) return;
   const { time, timeline, before } = unknown.facts;
   throw new EtcdOpsError('TIME_UNCERTAIN', {

@@ -7,7 +7,7 @@ import {
   type UndoPlan,
 } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { terminalLanguage } from '@etcd-ops/texts';
+import { isUnknownState, sentWarningsIn, terminalLanguage } from '@etcd-ops/texts';
 import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
 import { undoFlags } from '../options/connection-flags.ts';
 import { ANY_VALUE, flagWords } from '../options/flag-words.ts';
@@ -70,7 +70,13 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     requestedMs: options.time,
     flags: [...undoFlags(options), ...flagWords(options, { destination: ANY_VALUE, kubeTarget: ANY_VALUE })],
   };
-  if (options.output === 'table') emitUnprefixed(steps.renderPlan(result, style));
+  if (options.output === 'table') {
+    emitUnprefixed(steps.renderPlan(result, style));
+    // A long plan would otherwise hide that its state may not be the requested one.
+    const { warningFacts = [] } = plan.moment;
+    const unknown = sentWarningsIn(style.language, plan.moment).find((_, index) => isUnknownState(warningFacts[index]));
+    if (unknown !== undefined) emitText(`\n${unknown}`);
+  }
   // A plan without writes may still have to keep volumes, or to wait for namespaces that are being deleted (`terminating`).
   if (!options.plan && (steps.hasWork(result) || hasVolumeWork(result) || result.terminating !== undefined)) {
     result = urgentVolumes.complete(
@@ -80,7 +86,8 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     );
     if (options.output === 'table') emitText(steps.renderOutcome(result, style));
   } else if (!options.plan) await steps.skip?.(plan);
-  if (options.output === 'json') emitJson(result);
+  const { warnings } = plan.moment;
+  if (options.output === 'json') emitJson({ ...result, ...(warnings.length > 0 && { warnings }) });
   const failure = options.plan ? undefined : steps.failure(result);
   if (failure !== undefined) throw failure;
 }

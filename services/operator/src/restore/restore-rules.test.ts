@@ -252,6 +252,15 @@ test.for([
   await expect(cluster.reconcile()).rejects.toMatchObject({ code: 'LOSS_OPEN' });
 });
 
+test('a time whose state is unknown is planned only with allowOlder', async () => {
+  const cluster = new ModelCluster('Parallel');
+  cluster.task.spec.restore!.to = { time: '2025-12-31T00:00:00Z' };
+  await expect(cluster.reconcile()).rejects.toMatchObject({ code: 'TIME_UNCERTAIN', retriable: false });
+  cluster.task.spec.restore!.allowOlder = true;
+  await cluster.reconcile();
+  expect(cluster.task.status!.plan).toBeDefined();
+});
+
 test('a backup that another cluster keeps out of its repository restores without pins, and its plan says so', async () => {
   const cluster = new ModelCluster('Parallel');
   cluster.isRefused = true;

@@ -1,5 +1,5 @@
 import type { Moment } from '@etcd-ops/http-api';
-import { statesOffered } from '@etcd-ops/texts';
+import { isUnknownState, statesOffered } from '@etcd-ops/texts';
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
@@ -10,7 +10,7 @@ import { useRestoreTexts } from './restore-texts.ts';
 
 /** Returns the states to choose from if the point in time was found by a time whose state is unknown, and otherwise none. */
 export function statesToChoose(moment: Moment | undefined): ReturnType<typeof statesOffered> {
-  const unknown = moment?.warningFacts?.find(({ id }) => id === 'timeInPause' || id === 'timeAfterBackups');
+  const unknown = moment?.warningFacts?.find(isUnknownState);
   return unknown === undefined ? [] : statesOffered(unknown.facts);
 }
 

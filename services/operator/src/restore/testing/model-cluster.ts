@@ -274,6 +274,9 @@ export class ModelCluster {
     if (subject.endsWith('.plan') && this.openLoss !== undefined && request['timeline'] === undefined) {
       throw new EtcdOpsError('LOSS_OPEN', { message: 'a timeline must be chosen', facts: this.openLoss });
     }
+    if (subject.endsWith('.plan') && request['time'] !== undefined && request['allowOlder'] === undefined) {
+      throw new EtcdOpsError('TIME_UNCERTAIN', { message: 'the model knows no times' });
+    }
     if (subject.endsWith('.pin') && this.isRefused) {
       throw new EtcdOpsError('REPOSITORY_IN_USE', { message: { en: 'in use', zh: '使用中' } });
     }
