@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { planRestoreFrom, Random, type Warning } from '@etcd-ops/core';
-import { missingServers, NIGHTLY_ONLY, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { faultProxy, missingServers, NIGHTLY_ONLY, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { FAULTS_VARIABLE } from '../chaos/world/chaos-env.ts';
 import { NO_FAULTS } from '../chaos/world/process-faults.ts';
@@ -9,16 +9,17 @@ import { Keys, Repository, startCli, startDaemon, type RunningCli } from '../fix
 
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_270_104);
 const FAULT_HOOK = import.meta.resolve('../chaos/world/fault-hook.ts');
-/** A restore without a warning has every write that was acknowledged this long before the requested time. */
-const PROMISED_MS = 30_000;
-/** A timestamp may not cover the writes that were still on their way to the daemon. */
-const DELIVERY_MS = 2_000;
-const RANDOM_TIMES = 200;
+/** A restore that succeeds has every write that was acknowledged this long before the requested time. */
+const PROMISED_MS = 10_000;
+/** A shorter delay is no pause, so the writes of the last seconds of a catch-up may follow its end. */
+const PAUSE_MS = 5_000;
+/** Longer than the limit from which the timestamps alone would suggest a pause. */
+const QUIET_MS = 35_000;
 
-type Fault = 'restart' | 'handover' | 'crash' | 'freeze';
+type Fault = 'restart' | 'handover' | 'crash' | 'freeze' | 'disconnect';
 
 /**
- * Starts an etcd, a client that logs its writes, and a daemon on one of two hosts.
+ * Starts an etcd, a client that keeps a ledger of its writes, and a daemon on one of two hosts.
  * @param skippedMs How far the clocks of the client and the daemons start in the past. Until that time is used up, a pause advances these
  * clocks instead of waiting.
  */
@@ -26,7 +27,9 @@ async function startSite(owned: AsyncDisposableStack, skippedMs: number) {
   const scratch = owned.use(tempDir());
   const repository = new Repository(scratch.file('backups'));
   const etcd = owned.use(await startEtcd());
+  const proxy = owned.use(await faultProxy(etcd.endpoint));
   const keys = new Keys(etcd);
+  const pauses: { fromMs: number; toMs: number }[] = [];
   const log: { revision: number; sentMs: number; atMs: number }[] = [];
   let clockOffsetMs = -skippedMs;
   const write = async (): Promise<void> => {
@@ -48,7 +51,7 @@ async function startSite(owned: AsyncDisposableStack, skippedMs: number) {
     await writeFor(2);
   };
   const flagsOf = (host: number): string[] => [
-    ...['--standby', ...repository.flags, '--endpoints', etcd.endpoint, '--delta-snapshot-period', '2s'],
+    ...['--standby', ...repository.flags, '--endpoints', proxy.url, '--delta-snapshot-period', '2s'],
     ...['--state-dir', scratch.file(`host-${host}`)],
   ];
   const setClock = () => {
@@ -60,7 +63,12 @@ async function startSite(owned: AsyncDisposableStack, skippedMs: number) {
     await startDaemon(flagsOf(0), { ...setClock(), stateDir: scratch.file('host-0') }),
   );
   const interrupt = async (fault: Fault, seconds: number): Promise<void> => {
-    if (fault === 'freeze') {
+    const fromMs = Date.now() + clockOffsetMs;
+    if (fault === 'disconnect') {
+      proxy.faults.blackHole = true;
+      await writeFor(seconds);
+      proxy.faults.blackHole = false;
+    } else if (fault === 'freeze') {
       daemon.child.kill('SIGSTOP');
       await writeFor(seconds).finally(() => daemon.child.kill('SIGCONT'));
     } else {
@@ -71,44 +79,47 @@ async function startSite(owned: AsyncDisposableStack, skippedMs: number) {
       daemon = owned.use(startCli(['snapshot', ...flagsOf(host)], setClock()));
     }
     await writeUntilStored();
+    pauses.push({ fromMs, toMs: Date.now() + clockOffsetMs });
   };
-  /** Lets a minute pass without a write, while the daemon keeps capturing. */
-  const idle = async (): Promise<void> => {
-    await repository.reaches(await keys.revision());
-    clockOffsetMs += 60_000;
-    setClock();
-    await sleep(1_000);
+  const restartQuietly = async (pauseMs: number): Promise<void> => {
+    await daemon.stop();
+    await sleep(pauseMs);
+    daemon = owned.use(await startDaemon(flagsOf(host), { ...setClock(), stateDir: scratch.file(`host-${host}`) }));
   };
   await writeUntilStored();
-  return { repository, keys, log, interrupt, idle, stop: () => daemon.stop() };
+  return { scratch, repository, keys, log, pauses, write, interrupt, restartQuietly, stop: () => daemon.stop() };
 }
 
 type Site = Awaited<ReturnType<typeof startSite>>;
 
 const revisionAt = ({ log }: Site, timeMs: number): number => log.findLast(({ atMs }) => atMs <= timeMs)?.revision ?? 0;
 
-const isCatchUp = ({ facts }: Warning): boolean => 'isCatchUp' in facts;
-
-/** Checks the plans for these times, and returns the times that gave the warning. */
+/** Checks the plans for these times against the ledger, and returns the times that lie in a recorded pause. */
 async function checkPlans(site: Site, times: readonly number[]): Promise<number[]> {
   const inventory = await site.repository.inventory();
-  const warned: number[] = [];
+  const paused: number[] = [];
   for (const timeMs of times) {
     const { revision, warnings } = await planRestoreFrom(site.repository.store, inventory, { kind: 'time', timeMs });
-    const warning = warnings.find((one): one is Warning<'timeUncertain'> => one.id === 'timeUncertain');
+    const pause = warnings.find((one): one is Warning<'timeInPause'> => one.id === 'timeInPause');
     const where = `seed ${SEED}, ${new Date(timeMs).toISOString()}`;
     expect(revision, where).toBeLessThanOrEqual(site.log.findLast(({ sentMs }) => sentMs <= timeMs)!.revision);
-    if (warning === undefined) {
-      expect(revision, where).toBeGreaterThanOrEqual(revisionAt(site, timeMs - PROMISED_MS - DELIVERY_MS));
+    expect(
+      warnings.map(({ id }) => id),
+      where,
+    ).not.toContain('timeUncertain');
+    if (pause === undefined) {
+      expect(revision, where).toBeGreaterThanOrEqual(revisionAt(site, timeMs - PROMISED_MS));
       continue;
     }
-    warned.push(timeMs);
-    expect(warning.facts.first, where).toBe(revision + 1);
-    expect(warning.facts.last, where).toBeGreaterThanOrEqual(revisionAt(site, timeMs));
-    // A warning about a catch-up must be justified by a missing write.
-    if (warning.facts.isCatchUp) expect(revision, where).toBeLessThan(revisionAt(site, timeMs));
+    paused.push(timeMs);
+    expect(
+      site.pauses.filter(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs),
+      where,
+    ).toHaveLength(1);
+    expect(pause.facts.before, where).toBe(revision);
+    expect(pause.facts.after, where).toBeGreaterThanOrEqual(revisionAt(site, timeMs - PAUSE_MS));
   }
-  return warned;
+  return paused;
 }
 
 /** Merges the deltas and deletes the originals, as garbage collection would. */
@@ -122,14 +133,20 @@ async function mergeAll({ repository, log, stop }: Site): Promise<void> {
   expect([replaced.length > 0, await repository.head()]).toEqual([true, log.at(-1)!.revision]);
 }
 
-describe('a restore has every write from 30 seconds before its time, or warns', skipFor(missingServers()), () => {
+/** Returns the times from the first write to the last, half a second apart. */
+function allTimes({ log }: Site): number[] {
+  const [fromMs, toMs] = [log[0]!.atMs, log.at(-1)!.sentMs];
+  return Array.from({ length: (toMs - fromMs) / 500 }, (_, index) => fromMs + index * 500);
+}
+
+describe('a restore has every write from ten seconds before its time, or stops', skipFor(missingServers()), () => {
   test.for<{ form: string; faults: Fault[] }>([
     { form: 'simulated', faults: ['restart', 'handover'] },
-    { form: 'real', faults: ['restart', 'freeze', 'handover', 'crash'] },
+    { form: 'real', faults: ['restart', 'freeze', 'handover', 'disconnect', 'crash'] },
   ])('across $form pauses', { timeout: 900_000 }, async ({ form, faults }, context) => {
     if (form === 'real' && NIGHTLY_ONLY !== undefined) context.skip(NIGHTLY_ONLY);
     const random = new Random(SEED);
-    const pauses = faults.map((fault) => ({ fault, seconds: random.integer(40, form === 'real' ? 60 : 240) }));
+    const pauses = faults.map((fault) => ({ fault, seconds: random.integer(14, form === 'real' ? 25 : 60) }));
     await using owned = new AsyncDisposableStack();
     const site = await startSite(
       owned,
@@ -144,44 +161,45 @@ describe('a restore has every write from 30 seconds before its time, or warns', 
     }
     await repository.reaches(log.at(-1)!.revision);
 
-    const [fromMs, toMs] = [log[0]!.atMs, log.at(-1)!.atMs];
-    const times = Array.from({ length: RANDOM_TIMES }, () => random.integer(fromMs, toMs));
-    for (const isMerged of [false, true]) {
-      if (isMerged) await mergeAll(site);
-      expect(await checkPlans(site, late)).toEqual(late);
-      expect((await checkPlans(site, times)).length).toBeLessThan(times.length);
-    }
+    const times = allTimes(site);
+    const paused = await checkPlans(site, times);
+    expect(await checkPlans(site, late)).toEqual(late);
+    await mergeAll(site);
+    expect(await checkPlans(site, times)).toEqual(paused);
+    const copy = new Repository(site.scratch.file('copy'));
+    await repository.json(['copy', '--to-bucket', site.scratch.file('copy')]);
+    expect(await checkPlans({ ...site, repository: copy }, late)).toEqual(late);
 
-    const time = new Date(late[0]!).toISOString();
-    const plan = await repository.json<{ warnings: string[] }>(['restore', '--plan', '--time', time]);
-    const [, advised] = /--revision (\d+) with/.exec(plan.warnings.join())!;
-    await using restored = await repository.boot(['--revision', advised!]);
+    const target = { kind: 'time', timeMs: late[0]! } as const;
+    const { warnings } = await planRestoreFrom(repository.store, await repository.inventory(), target);
+    const { after } = warnings.find((one): one is Warning<'timeInPause'> => one.id === 'timeInPause')!.facts;
+    await using restored = await repository.boot(['--revision', String(after)]);
     const written = log.flatMap(({ atMs }, index) => (atMs <= late[0]! ? `/writes/${index}` : []));
     expect(Object.keys(await new Keys(restored).values())).toEqual(expect.arrayContaining(written));
   });
 
   test(
-    'and does not warn about single writes, a large transaction, heavy load or a short pause',
-    skipFor(NIGHTLY_ONLY),
+    'and never stops for a quiet period, a burst of writes or a pause without writes',
+    { timeout: 900_000, ...skipFor(NIGHTLY_ONLY) },
     async () => {
       await using owned = new AsyncDisposableStack();
-      const { repository, keys, log, interrupt, idle } = await startSite(owned, 120_000);
-      await idle();
-      await keys.put('/rare', 'single');
-      await idle();
-      await repository.reaches(
-        await keys.putAll(Array.from({ length: 128 }, (_, index) => [`/large/${index}`, 'x'.repeat(8_000)])),
-      );
-      await sleep(1_000);
+      const site = await startSite(owned, 0);
+      const { repository, keys, log, interrupt } = site;
+      await sleep(QUIET_MS);
+      await keys.putAll(Array.from({ length: 128 }, (_, index) => [`/large/${index}`, 'x'.repeat(8_000)]));
       for (let round = 0; round < 20; round++) {
         await Promise.all(Array.from({ length: 20 }, (_, index) => keys.put(`/load/${index}`, String(round))));
       }
+      await site.write();
+      await site.restartQuietly(QUIET_MS);
+      // The quiet period before a pause with writes does not belong to that pause.
+      await sleep(QUIET_MS);
       await interrupt('restart', 3);
       await repository.reaches(log.at(-1)!.revision);
       const inventory = await repository.inventory();
-      for (let timeMs = log[0]!.atMs; timeMs < log.at(-1)!.sentMs; timeMs += 500) {
+      for (const timeMs of allTimes(site).filter((one) => one < site.pauses[0]!.fromMs)) {
         const { warnings } = await planRestoreFrom(repository.store, inventory, { kind: 'time', timeMs });
-        expect(warnings.filter(isCatchUp)).toEqual([]);
+        expect(warnings, new Date(timeMs).toISOString()).toEqual([]);
       }
     },
   );
