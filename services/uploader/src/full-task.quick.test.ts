@@ -1,5 +1,13 @@
 import { EventWriter, positionKey, positions } from '@etcd-ops/bus';
-import { Identities, parseObjectKey, planRestore, readInventory, type ObjectStore } from '@etcd-ops/core';
+import {
+  decodeDelta,
+  Identities,
+  parseObjectKey,
+  PauseRecords,
+  planRestore,
+  readInventory,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import { faultyStore } from '@etcd-ops/core/testing';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
@@ -130,6 +138,18 @@ describe('full tasks', skipFor(missingServers()), () => {
     const { fulls, deltas } = (await readInventory(store, CLUSTER)).timelines[0]!;
     for (const { key } of [...fulls, ...deltas]) expect(String(await store.get(key)), key).toMatch(/^age-encryption/);
     expect(fulls[0]!.manifest.lastRevisionDigest).toMatch(/^scrypt:/);
+  });
+
+  it('record the pause that a catch-up ends', async () => {
+    await using fixture = await UploaderFixture.open(etcd.endpoints);
+    const { store } = fixture;
+    const pause = { after: 3, from: new Date(Date.now() - 60_000).toISOString() };
+    await runFull(worldParts(fixture), cluster, undefined, { ...fullTask(), cause: 'catch-up', after: 3, pause });
+    const { fulls, deltas } = (await readInventory(store, CLUSTER)).timelines[0]!;
+    const expected = new PauseRecords();
+    expected.add(4, { revision: 6, observedMs: fulls[0]!.createdAtMs }, { currentMs: Date.parse(pause.from) });
+    const { leases } = await decodeDelta(await store.get(deltas[0]!.key));
+    expect([fulls[0]!.manifest.pause, leases]).toEqual([pause, expected.take()]);
   });
 
   it.for([

@@ -176,6 +176,28 @@ describe('RevisionAssembler', () => {
 });
 
 describe('FrameGatherer', () => {
+  it('keeps the times of revisions apart while NATS does not answer', () => {
+    let nowMs = 0;
+    const gatherer = new FrameGatherer({
+      frameBytesTarget: 1_000,
+      gatheredBytesMax: 1_000,
+      now: () => nowMs,
+      onPressure: () => undefined,
+      onFirst: () => nowMs - 1,
+    });
+    for (const [index, atMs] of [5_000, 6_000, 6_001, 60_000].entries()) {
+      nowMs = atMs;
+      gatherer.row(index + 1, 0, false, ByteSlice.of(Buffer.alloc(1)));
+      gatherer.completed(index + 1);
+      gatherer.endBatch();
+    }
+    expect([gatherer.take(), gatherer.take(), gatherer.take()]).toMatchObject([
+      { first: 1, last: 2, currentMs: 4_999, observedMs: 6_000 },
+      { first: 3, last: 3, currentMs: 6_000, observedMs: 6_001 },
+      { first: 4, last: 4, currentMs: 59_999, observedMs: 60_000 },
+    ]);
+  });
+
   it('pauses the watch above its limit and resumes it below half of it', () => {
     const pressure: boolean[] = [];
     const gatherer = new FrameGatherer({

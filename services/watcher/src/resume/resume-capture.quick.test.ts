@@ -4,10 +4,12 @@ import {
   deltaKey,
   encodeKeyValue,
   encodeTimelineRecord,
+  encodeWriter,
   EtcdOpsError,
   RowBlock,
   RowBlockBuilder,
   timelineRecordKey,
+  writerKey,
 } from '@etcd-ops/core';
 import { createTaskService } from '@etcd-ops/service-kit';
 import { eventually, missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
@@ -127,11 +129,36 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
     expect((await fixture.starts()).at(-1)).toMatchObject({ cause: 'fork', timeline: 4 });
   });
 
+  test('dates the revisions that it missed by the record of the previous daemon', async () => {
+    await using fixture = await withStream({});
+    const seenAt = new Date(Date.now() - 60_000).toISOString();
+    const common = {
+      version: 1,
+      kind: 'writer',
+      cluster: CLUSTER,
+      state: 'ended',
+      host: 'other',
+      ttlMs: 1_000,
+    } as const;
+    const etcdFacts = { endpoints: [], clusterId: captured.clusterId.toString(16), timeline: 1, since: seenAt };
+    for (const [writer, facts] of [
+      ['1'.repeat(16), { headRevision: CAPTURED, seenAt }],
+      ['2'.repeat(16), { headRevision: HEAD, seenAt: new Date().toISOString() }],
+    ] as const) {
+      const record = { ...common, ...etcdFacts, ...facts, writer };
+      await fixture.store.put(writerKey(record), encodeWriter({ ...record, endpoints: [] }));
+    }
+    await using _watcher = await fixture.startWatcher();
+    await eventually(async () => (await lastEvent(fixture.bus, CLUSTER))?.last === HEAD);
+    const rows = (await fixture.events()).events.find(({ kind }) => kind === 'rows');
+    expect(rows).toMatchObject({ first: CAPTURED + 1, capture: { currentMs: Date.parse(seenAt) } });
+  });
+
   test('far behind lets the watch decide when the full of its catch-up finds a fork', async () => {
     await using fixture = await withStream({ digest: OTHER_ROWS });
     const causes: unknown[] = [];
-    const refuse = async ({ cause, after }: FullTask): Promise<never> => {
-      causes.push([cause, after]);
+    const refuse = async ({ cause, after, pause }: FullTask): Promise<never> => {
+      causes.push([cause, after, pause]);
       throw new EtcdOpsError('CLUSTER_FORKED', { message: 'other rows' });
     };
     const context = await fixture.createContext('uploader');
@@ -146,7 +173,7 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
     await using _running = await fixture.run(uploader);
     await using watcher = await fixture.startWatcher({ plainBytesMax: 1, segmentsBytesMax: 1, catchUpPollMs: 20 });
     await watcher.watching();
-    expect(causes[0]).toEqual(['catch-up', CAPTURED]);
+    expect(causes[0]).toEqual(['catch-up', CAPTURED, { after: CAPTURED }]);
     expect((await fixture.starts()).at(-1)).toMatchObject({ cause: 'fork', timeline: 2, after: CAPTURED });
   });
 });

@@ -143,7 +143,7 @@ const UNREADABLE_DELTA_CODES: readonly ErrorCode[] = [
   'IDENTITY_MISSING',
 ];
 
-/** Limits the requests for one time. The rest of a longer catch-up is judged by the names of its deltas. */
+/** Limits the requests for one time. Only the reported end of a longer catch-up is less exact. */
 const CATCH_UP_DELTAS_MAX = 32;
 
 /** Reads the timestamps of the delta that spans `timeMs`, and of the deltas on both sides of a pause at that time. */
