@@ -89,7 +89,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'snapshot-request': { schema: snapshotRequestSchema, hash: '23ec3d6a9c495f6d' },
   'status-answer': { schema: statusAnswerSchema, hash: '93740c96acaaa068' },
   'status-request': { schema: statusRequestSchema, hash: 'f50b9acd7a8d14bb' },
-  task: { schema: taskSchema, hash: '611b6ecc1661b65d' },
+  task: { schema: taskSchema, hash: '5c44cea3bffc2eb7' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },
   'undelete-answer': { schema: undeleteAnswerSchema, hash: '826720211fed91dd' },
   'undelete-request': { schema: undeleteRequestSchema, hash: '623a190ac88b5f77' },

@@ -10,7 +10,7 @@ function watching() {
   return {
     detector,
     /** Runs the check of each second, and returns the first second at which it wanted etcd to be asked. */
-    run(from: number, to: number, { received = 10, isHeldUp = false } = {}): number | undefined {
+    run: (from: number, to: number, { received = 10, isHeldUp = false } = {}): number | undefined => {
       const seconds = Array.from({ length: to - from + 1 }, (_, index) => from + index);
       return seconds.filter((second) => detector.check({ received, isHeldUp }, ms(second)))[0];
     },
