@@ -31,7 +31,11 @@ services:
     profiles: [restore]
     entrypoint: [etcd-ops, restore, --replace, '--data-dir=/etcd/${ETCD_SUBFOLDER:-}']
     healthcheck: { disable: true }
-    volumes: ['./etcd-backups:/backups:ro', '${ETCD_VOLUME:?name the folder or volume of etcd in .env}:/etcd']
+    volumes:
+      - './etcd-backups:/backups:ro'
+      # The restore includes the changes that the backup container has not uploaded yet.
+      - 'etcd-ops-state:/state:ro'
+      - '${ETCD_VOLUME:?name the folder or volume of etcd in .env}:/etcd'
 
 volumes:
   etcd-ops-state: {}

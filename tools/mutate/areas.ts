@@ -318,11 +318,16 @@ export const AREAS: Readonly<Record<string, Area>> = {
   directories: {
     files: [
       ...inFolder('packages/actions/src/ensure', 'plan-ensure apply-ensure decide one-of-several salvage-member'),
+      ...inFolder('packages/actions/src', 'ensure/known-cluster restore/local-backlog restore/in-place/newer-data'),
+      'packages/daemon/src/backlog/include-backlog.ts',
       ...inFolder('packages/actions/src/recover', 'plan-quorum recover-quorum last-state new-cluster newest-data-dir'),
       ...inFolder('packages/core/src/operations', 'ensure/inspect-data-dir ensure/move-aside restore/finish-killed'),
     ],
     tests: [
       'packages/actions/src/{ensure,recover}/*.test.ts',
+      'packages/actions/src/restore/{local-backlog,in-place/newer-data}.test.ts',
+      'packages/cli/src/restore/run-in-place.quick.test.ts',
+      'packages/daemon/src/backlog/include-backlog.quick.test.ts',
       'packages/core/src/operations/ensure/*.test.ts',
       'packages/core/src/operations/restore/finish-killed.test.ts',
     ],

@@ -158,6 +158,7 @@ export {
 } from './storage/common/store-meter.ts';
 export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';
+export { overlayView } from './storage/common/overlay-view.ts';
 export { listFolders } from './storage/common/list-folders.ts';
 export { proxiedFetch, proxyOf } from './storage/common/proxied-fetch.ts';
 export { probeStore, type BehaviourResult } from './storage/probe/probe-store.ts';

@@ -3,7 +3,7 @@
  *
  * - `run/` starts and stops a daemon, and keeps its state directory. Begin at `run/start-daemon.ts`.
  * - `standby/` starts that daemon only while this host is the active one. `packages/writer` has the rules.
- * - `backlog/` uploads or discards a stopped daemon's backlog.
+ * - `backlog/` uploads or discards a stopped daemon's backlog, or includes it in a restore.
  * - `once/` takes a single backup and exits.
  * - `fleet/` reads the fleet file, and changes the clusters that are registered in NATS.
  *
@@ -38,7 +38,11 @@ export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts
 export { finishStateMove } from './run/move-state.ts';
 export { isInStore, MOVE_NOTE, stateDirectory } from './run/state-directory.ts';
 export { readStateProblems } from './run/state-problems.ts';
+export { hasSetAside, readSetAsideProblems } from './run/set-aside.ts';
 export { UnflushedMark } from './run/unflushed-mark.ts';
+
+// Restoring the changes that a daemon has not uploaded.
+export { includeBacklog } from './backlog/include-backlog.ts';
 
 // Connecting to the NATS of a daemon or a fleet.
 export { connectFleet, daemonDirectory, readReplicas } from './fleet/fleet-bus.ts';

@@ -207,8 +207,16 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   raftSnapshotDamaged: ({ path, rule }) => `${path} 已损坏（${rule}）；etcd 会改用前一个`,
   hashNotChecked: () => '未校验哈希，只检查了文件的结构。',
   nothingReplaced: ({ path }) => `${path} 中原本没有数据。请确认它就是 etcd 的数据目录。`,
-  replacesNewerData: ({ revision }) =>
-    `旧数据已到 revision ${revision}，而备份中还没有它。若所需的写入尚待运行中的守护进程上传，请在下一次增量备份后重新恢复。`,
+  backlogIncluded: ({ path, first, last }) =>
+    `revision ${first} 至 ${last} 此前不在备份中，它们取自守护进程的状态目录 ${path}。`,
+  backlogLeftOut: ({ path, revision }) =>
+    `守护进程的状态目录 ${path} 中 revision ${revision} 之后的变更无法使用，不会恢复。`,
+  backlogDiverged: ({ path }) => `守护进程的状态目录 ${path} 中有无法接续备份历史的变更，它们不会恢复。`,
+  backlogSetAside: ({ path }, say) =>
+    `守护进程已把部分捕获的变更移到别处，备份中可能没有它们，它们也不会恢复。可运行 ${say.command('inspect', path)} 查看。`,
+  oldDataAhead: ({ revision, restored }) =>
+    `旧数据已到 revision ${revision}，而备份止于 revision ${restored}。此后若有写入，它们只存在于被移开的旧数据中。`,
+  oldDataDamaged: ({ problem }) => `旧数据已损坏（${problem}），其中可能有备份中没有的写入。旧数据会被移开。`,
   logMissing: () => `文件旁没有日志：${WITHOUT_LOG}`,
   logEmpty: ({ walDir }) => `${walDir} 中没有日志：${WITHOUT_LOG}`,
   logUnusable: ({ problem }) => `无法使用文件旁的日志（${problem}）：${WITHOUT_LOG}`,

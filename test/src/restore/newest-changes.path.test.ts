@@ -26,12 +26,18 @@ describe('changes that a daemon has captured and not stored', skipFor(missingSer
     expect(JSON.parse(newest.stdout)).toMatchObject({ revision, warnings: [] });
     expect(newest.stdout).not.toContain('may still be waiting for upload');
 
+    await etcd.restart();
+    const waiting = await keys.put('/waiting', 'write');
+    await daemon.tasks.captured(waiting);
     daemon.child.kill('SIGKILL');
     await daemon.result;
     expect(JSON.parse((await restore('alone')).stdout)).toMatchObject({
+      revision: waiting,
       warnings: [],
-      notes: [expect.stringContaining(`may still be waiting for upload in ${repository.stateDir}`)],
+      notes: expect.arrayContaining([expect.stringContaining(`state directory ${repository.stateDir}`)]),
     });
+    const ensure = ['ensure', ...repository.flags, '--data-dir', scratch.file('ensured'), '-o', 'json'];
+    expect(JSON.parse((await runCliOk(ensure)).stdout)).toMatchObject({ restored: { revision: waiting } });
   });
 
   test('are reported while the store refuses them, unless the wanted moment is stored', async () => {

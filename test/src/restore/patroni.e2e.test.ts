@@ -56,7 +56,7 @@ test('a running Patroni accepts a restored etcd, but not one whose term begins a
   expect(await write()).toBe('True');
   await runCliOk(['snapshot', '--once', '--endpoints', etcd.endpoint, ...repository]);
 
-  for (const command of [['restore', '--replace'], ['restore'], ['ensure'], []]) {
+  for (const command of [['restore', '--replace', '--allow-older'], ['restore'], ['ensure'], []]) {
     // Each start is an election, so Patroni sees a term that no backup has.
     await member.kill();
     await member.restart();

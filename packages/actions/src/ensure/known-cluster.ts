@@ -39,8 +39,8 @@ export function whoseData(
   if (recorded.size === 0 || recorded.has(clusterId)) return 'own';
   // The receipt outlives the data if someone deletes only the folders `snap` and `wal`.
   if (provenance?.clusterId !== clusterId.toString(16)) return 'other';
-  if (provenance.sourceClusterId !== '0')
-    return recorded.has(BigInt(`0x${provenance.sourceClusterId}`)) ? 'own' : 'other';
+  const source = BigInt(`0x${provenance.sourceClusterId}`);
+  if (source !== 0n) return recorded.has(source) ? 'own' : 'other';
   return provenance.sourceMemberIds.some((id) => memberIds.has(id)) ? 'own' : 'unknown';
 }
 

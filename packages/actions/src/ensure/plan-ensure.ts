@@ -20,6 +20,7 @@ import {
   type Inventory,
   type ObjectStore,
   type RestorePlan,
+  type RestoreTarget,
   type Warning,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
@@ -27,6 +28,7 @@ import { readWriterRecords } from '../moment/writer-records.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 import { DirectoryStates } from '../recover/directory-states.ts';
 import { originOf, readBackupWriters, type BackupOrigin } from '../restore/backup-origin.ts';
+import { checkLocalBacklog } from '../restore/local-backlog.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { refuseOpenLoss } from '../restore/open-loss.ts';
 import { parseOwner, type Owner } from '../restore/owner.ts';
@@ -45,6 +47,13 @@ export interface EnsureContext {
   clusterName: string;
   /** Opens the backups. Decryption keys are requested only when objects must be read, so an intact etcd can start without the keys. */
   openBackups: () => Promise<Repository>;
+  /**
+   * Adds the changes that a daemon on this host has not uploaded. It is called only for a restore, so it cannot delay an intact etcd.
+   * `isShared` says that other members must get the same changes from the store.
+   */
+  withLocalBacklog?:
+    | ((backups: Repository, wanted: { to: RestoreTarget; isShared: boolean }) => Promise<Repository>)
+    | undefined;
   identities?: (() => Promise<Extract<Repository, { kind: 'repository' }>['identities']>) | undefined;
   /** Where the state of a damaged directory is rebuilt; by default beside the directory. */
   tempDir?: string | undefined;
@@ -157,8 +166,11 @@ async function nextStep(
       });
     case 'restore': {
       const { reason, moveAside } = decision;
+      const local = { to: wantedMoment(request), isShared: members.initialCluster.length > 1 };
+      const complete = (await context.withLocalBacklog?.(backups, local)) ?? backups;
+      if (complete !== backups) backup = await newestBackup(complete, signal);
       const backupsWithKeys =
-        backups.kind === 'repository' ? { ...backups, identities: await context.identities?.() } : backups;
+        complete.kind === 'repository' ? { ...complete, identities: await context.identities?.() } : complete;
       const restore = { reason, moveAside, request, members, owner, backups: backupsWithKeys, newest: backup?.plan };
       const states = new DirectoryStates(backupsWithKeys, {
         signal,
@@ -287,17 +299,21 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const salvaged =
     wantsNewest && state.kind === 'broken' ? await salvageMember(members.members[0]!, states, newest) : undefined;
   const notes = salvaged?.notes ?? [];
+  const to = wantedMoment(request);
+  const checkBacklog = (end: Pick<RestorePlan, 'timeline' | 'revision'>): Warning[] =>
+    backups.kind === 'foreign' ? [] : checkLocalBacklog(backups, { to, allowOlder: request.allowOlder }, end);
   if (salvaged?.state !== undefined) {
     const { revision } = salvaged.state;
     // Keep the warnings about changes that the daemon captured from etcd, but that are neither in the backups nor in the data directory.
     const unrestorableWarnings = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
     // The plan is discarded. This call only throws NEWEST_NOT_RESTORABLE, unless the request allows an older state.
     if (unrestorableWarnings.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
-    return { ...wanted, salvaged, warnings: [...notes, ...unrestorableWarnings] };
+    const salvagedEnd = { timeline: newest?.timeline ?? 0, revision };
+    const leftOut = checkBacklog(salvagedEnd).filter(({ id }) => id !== 'backlogIncluded');
+    return { ...wanted, salvaged, warnings: [...notes, ...unrestorableWarnings, ...leftOut] };
   }
   if (newest === undefined) throw nothingToRestore(wanted, notes);
   // If the backups end before the newest revision that the daemon captured, refuse the restore unless the request allows this.
-  const to = wantedMoment(request);
   const records = await readWriterRecords({ store: backups.store, inventory }, signal);
   const options = { allowOlder: request.allowOlder, records, stage: 'planned' as const, signal };
   const plan =
@@ -309,7 +325,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
     // Fix the timeline in the request. Otherwise the restore itself would refuse "the newest state" because of the open loss.
     ...(wantsNewest && loss !== undefined && { request: { ...request, timeline: plan.timeline } }),
     ...(salvaged && { salvaged }),
-    warnings: [...notes, ...plan.warnings],
+    warnings: [...notes, ...plan.warnings, ...checkBacklog(plan)],
     origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,
   };
 }

@@ -18,3 +18,4 @@ export {
   type GrowingBackups,
   type ResolvedMoment,
 } from './resolve-moment.ts';
+export type { ListedBackups, LocalBacklog } from './listed-backups.ts';

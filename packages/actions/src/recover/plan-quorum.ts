@@ -330,7 +330,7 @@ async function planNewest(
   context: QuorumContext,
 ): Promise<PlannedRestore | undefined> {
   const { signal, onRestoreProgress: onProgress } = context;
-  const wanted = { to: newestOf(request), ...request.history } as const;
+  const wanted = { to: newestOf(request), allowOlder: request.allowOlder, ...request.history } as const;
   await using opened = new AsyncDisposableStack();
   const plan = async (): Promise<PlannedRestore> =>
     opened.use(await planClusterRestore(wanted, { backups, signal, onProgress, isPreview: request.isPreview }));

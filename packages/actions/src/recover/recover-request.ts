@@ -61,6 +61,10 @@ export const quorumRequestSchema = z.object({
     .describe('data directories of stopped members; {name} stands for the member name'),
   pools: z.array(z.string()).default([]).describe("member=pool, with the pool of the restorer on the member's host"),
   owner: joinShape.owner,
+  allowOlder: z
+    .boolean()
+    .optional()
+    .describe('accept an older state if the newest captured changes cannot be restored'),
   history: restoreChangesSchema.pick({ keepHistory: true, quotaBackendBytes: true }).default({}),
   resume: z.boolean().optional().describe('only continue an unfinished recovery'),
   restart: z.boolean().optional().describe('begin a new recovery instead of resuming an unfinished one'),

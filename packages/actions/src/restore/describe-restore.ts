@@ -63,6 +63,7 @@ export function describeRestore(
  * any entry of `warnings` as a failure.
  */
 const NOTES: readonly WarningId[] = [
+  'backlogIncluded',
   'raftTermFalls',
   'writerUnreachable',
   'writerSilent',

@@ -12,6 +12,8 @@ export { forecastRestore, type ForecastRestore } from './forecast-restore.ts';
 export { formerNameLines } from './former-name.ts';
 export { discardFill, fillMember, isFilled } from './in-place/fill-member.ts';
 export { ASIDE, asideName, type InPlace, STAGED, stagedName } from './in-place/folder-names.ts';
+export { readBackupWriters } from './backup-origin.ts';
+export { checkNewerData } from './in-place/newer-data.ts';
 export { refuseOtherCluster } from './in-place/other-cluster.ts';
 export { applyInPlace, planInPlace } from './in-place/restore-in-place.ts';
 export { openStoppedMember } from './in-place/stopped-member.ts';

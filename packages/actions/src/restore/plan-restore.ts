@@ -32,6 +32,7 @@ import { adoptRepository } from './adopted-repository.ts';
 import { measureFreshness, readCopyTime } from './backup-freshness.ts';
 import { originOf, type BackupOrigin } from './backup-origin.ts';
 import { formerNameLines } from './former-name.ts';
+import { checkLocalBacklog } from './local-backlog.ts';
 import { refuseOpenLoss } from './open-loss.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
@@ -138,6 +139,7 @@ async function planFromRepository(
   // Deltas do not record users and roles, so warn if they changed after the full snapshot.
   const userWarnings = laterAuthChange(found.full, inventory, records);
   const warnings = [...formerNameLines(inventory), ...found.warnings, ...hiddenWarnings, ...userWarnings];
+  warnings.push(...checkLocalBacklog(backups, { to, allowOlder }, found));
   const plan = { ...found, warnings };
   const recorded =
     recordedCluster(writers.filter(({ record }) => record.timeline === plan.timeline)) ?? recordedCluster(writers);

@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isForbidden } from '@etcd-ops/core';
 import {
+  hasSetAside,
   natsOptionsOf,
   readDaemonRecord,
   registeredDaemons,
@@ -41,23 +43,29 @@ export async function findCapture(
 async function findLocalDaemon(options: Options, { environment, service }: Host): Promise<CapturedBy | undefined> {
   const hasBacklog = (stateDir: string): boolean =>
     new UnflushedMark(stateDir, String(options['clusterName'])).read() !== undefined;
-  // The candidates are the running daemons, and the other state directories that have a connection file or a backlog.
+  const usual = [
+    (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions),
+    (options['daemonStateDir'] as string | undefined) ?? service.state,
+    service.state,
+    stateDirectory(options as RepositoryOptions, service.state),
+    // The installed service runs as a user of its own, whose home is the service's state folder.
+    ...[environment, { HOME: service.state }].flatMap(stoppedDaemons).map(({ stateDir }) => stateDir),
+  ];
+  // The candidates are the running daemons, and the other state directories that have a connection file, a backlog or data set aside.
   const stateDirs = [
     ...registeredDaemons(environment).map(({ stateDir }) => stateDir),
-    ...[
-      (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions),
-      service.state,
-      ...stoppedDaemons(environment).map(({ stateDir }) => stateDir),
-    ].filter((stateDir) => existsSync(join(stateDir, 'nats.json')) || hasBacklog(stateDir)),
+    ...usual.filter((one) => existsSync(join(one, 'nats.json')) || hasBacklog(one) || hasSetAside(one)),
   ];
-  if (stateDirs.length === 0) return undefined;
+  const forbiddenStateDir = usual.find((one) => isForbidden(join(one, 'nats.json')));
+  const unknown = forbiddenStateDir === undefined ? undefined : { forbiddenStateDir };
+  if (stateDirs.length === 0) return unknown;
   const { specsOfStateDir } = await import('../store/daemon-specs.ts');
   const stateDir = stateDirs.find((one) =>
     specsOfStateDir(one).some(
       ({ name, store }) => name === options['clusterName'] && isSameStore(optionsOfStore(store), options),
     ),
   );
-  if (stateDir === undefined) return undefined;
+  if (stateDir === undefined) return unknown;
   const access = readDaemonRecord(stateDir)?.nats;
   return access === undefined ? { stateDir } : { nats: natsOptionsOf(access) };
 }

@@ -1,6 +1,6 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { boolean, choice, count } from '../options/flag.ts';
+import { boolean, choice, count, directory } from '../options/flag.ts';
 import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
 import { memberFlags, ownerFlags } from '../options/member-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
@@ -49,6 +49,11 @@ export const ensureFlags = {
     default: 'new',
     en: 'as in etcd; with `existing`, an empty data directory is not restored, so that a new member can join a running cluster',
     zh: '与 etcd 的同名参数相同；existing：空目录保持为空，用于加入运行中集群的新成员',
+  }),
+  stateDir: directory({
+    defaultText: { en: 'found automatically', zh: '自动查找' },
+    en: "state directory of this host's daemon; a restore includes the changes that the daemon has not uploaded",
+    zh: '本机守护进程的状态目录；恢复时会包含守护进程尚未上传的变更',
   }),
   ...memberFlags,
   ...ownerFlags,

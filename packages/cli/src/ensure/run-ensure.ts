@@ -7,7 +7,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { sayWarnings } from '../output/own-warnings.ts';
 import { withProgress } from '../output/progress-line.ts';
-import { openBackups } from '../restore/restore-source.ts';
+import { openStoredBackups, withLocalBacklog } from '../restore/restore-source.ts';
 import { wantedChangesOf } from '../restore/state-changes.ts';
 import { emitEnsured } from './report.ts';
 import type { EnsureOptions } from './ensure-flags.ts';
@@ -33,7 +33,9 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
   const { identityFile: _, identityCommand: __, ...withoutKeys } = options;
   const context: EnsureContext = {
     clusterName: options.clusterName,
-    openBackups: () => openBackups(withoutKeys, signal),
+    openBackups: () => openStoredBackups(withoutKeys, signal),
+    withLocalBacklog: (backups, { to, isShared }) =>
+      withLocalBacklog(backups, options, { to, uploads: isShared && !options.check, signal }),
     identities: () => identitiesOf(options),
     tempDir: options.tempDir,
     signal,

@@ -25,9 +25,9 @@ export function completeSuggestedCommands(error: EtcdOpsError, call: Call): Etcd
     remedy.zh += `找回丢失的数据：\`${again}\`。`;
   }
   // A refusal names the flag that overrides it in the fact `continueWith`.
-  const flag = facts['continueWith'];
-  if (typeof flag === 'string') {
-    const again = shellLine(['etcd-ops', command.name, ...(withoutSecrets(args, command) ?? args), flag]);
+  const override = facts['continueWith'];
+  if (typeof override === 'string') {
+    const again = shellLine(['etcd-ops', command.name, ...(withoutSecrets(args, command) ?? args), override]);
     remedy.en += ` To continue anyway: \`${again}\`.`;
     remedy.zh += `如果仍要继续：\`${again}\`。`;
   }

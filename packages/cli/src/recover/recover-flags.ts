@@ -96,8 +96,6 @@ export const recoverFlags = {
   allowOlder: {
     ...momentFlags.allowOlder,
     lineOnly: true,
-    en: `with --ssh: ${momentFlags.allowOlder.en}`,
-    zh: `配合 --ssh：${momentFlags.allowOlder.zh}`,
   },
   peerUrls: list({
     value: 'urls',

@@ -42,6 +42,7 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       // A caller that asks for JSON only wants the data directories, and starts the members itself.
       isDataOnly: options.output === 'json',
       history: wantedHistoryOf(options),
+      allowOlder: options.allowOlder,
     };
     // The user runs this command twice. In the first run, the plan's `kind` is `stop-first`, because the old members must be stopped. If
     // `kind` is `here`, the data directories are restored on this machine.

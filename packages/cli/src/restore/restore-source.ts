@@ -13,8 +13,11 @@ import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts'
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import type { CapturedBy } from '../store/request-flush.ts';
 import { orChosenState } from './choose-state.ts';
 import { wantedChangesOf } from './state-changes.ts';
+
+type Repository = Exclude<RestoreBackups, { kind: 'file' }>;
 
 export interface SourceOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, Partial<ChangeOptions> {
@@ -25,6 +28,8 @@ export interface SourceOptions
   skipHashCheck: boolean;
   maxFetchers?: number;
   plan?: boolean;
+  /** Whether other members will be restored separately, from the same store. */
+  isShared?: boolean;
   progress: ProgressMode;
 }
 
@@ -49,7 +54,9 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   if (fromFile !== undefined) {
     return await planFrom({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
-  const backups = await openBackups(options, signal, wanted.to);
+  const stored = await openStoredBackups(options, signal, wanted.to);
+  const uploads = options.isShared === true && options.plan !== true;
+  const backups = await withLocalBacklog(stored, options, { to: wanted.to, uploads, signal });
   // `foreign` means that another tool wrote the backups.
   if (backups.kind === 'foreign') return await planFrom(backups);
   // If the point in time is not in these backups, `orOtherLayout` adds a hint about another tool's backups to the error.
@@ -88,12 +95,33 @@ export function targetOf(options: MomentOptions, beforeDelete: BeforeDelete | un
  * Asks the daemon to upload its captured changes up to the point in time `upTo`, and then opens the repository that the flags specify.
  * Other tools' layouts are supported too.
  */
-export async function openBackups(
+export async function openStoredBackups(
   options: RepositoryOptions & AdoptingOptions & IdentityOptions,
   signal: AbortSignal,
   upTo?: WantedRestore['to'],
-): Promise<Exclude<RestoreBackups, { kind: 'file' }>> {
+): Promise<Repository> {
   const { store, inventory, foreign, unstored } = await readFlushedLayout(options, { upTo, signal });
   if (foreign !== undefined) return { kind: 'foreign', store, repository: foreign, tempDir: options.tempDir };
   return { kind: 'repository', store, inventory, unstored, identities: await identitiesOf(options) };
+}
+
+/** Opens the backups for a recovery, which builds the data of all members on this host. */
+export async function openBackups(
+  options: Parameters<typeof openStoredBackups>[0] & Pick<MomentOptions, 'timeline'>,
+  signal: AbortSignal,
+): Promise<Repository> {
+  const to = { kind: 'latest' as const, ...(options.timeline !== undefined && { timeline: options.timeline }) };
+  return await withLocalBacklog(await openStoredBackups(options, signal), options, { to, uploads: false, signal });
+}
+
+/** Adds the changes that a daemon on this host has captured, but could not upload. With `uploads`, they are also written to the store. */
+export async function withLocalBacklog(
+  backups: Repository,
+  { capturedBy }: { capturedBy?: CapturedBy; clusterName: string },
+  { to, uploads, signal }: { to: WantedRestore['to']; uploads: boolean; signal: AbortSignal },
+): Promise<Repository> {
+  const stateDir = capturedBy?.stateDir ?? capturedBy?.forbiddenStateDir;
+  if (stateDir === undefined || backups.kind === 'foreign' || to.kind === 'snapshot') return backups;
+  const { readLocalBacklog } = await import('./local-backlog.ts');
+  return { ...backups, ...(await readLocalBacklog(backups, { stateDir, timeline: to.timeline, uploads, signal })) };
 }

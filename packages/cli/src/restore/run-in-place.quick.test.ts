@@ -53,14 +53,20 @@ describe('restore --replace', skipFor(findBinary('etcd') === undefined ? missing
     chownSync(join(dataDir, 'member'), uid, -1);
     const old = readFileSync(databaseOf(dataDir));
 
-    const { movedTo, warnings } = await replace(dataDir);
-    expect(warnings.join()).toContain('The old data directory reaches revision 3');
+    await expect(replace(dataDir)).rejects.toMatchObject({ code: 'NEWEST_NOT_RESTORABLE' });
+    expect(readdirSync(dataDir)).toEqual(['member']);
+    await replace(dataDir, '--revision', '2', '--plan');
+    const { movedTo, warnings } = await replace(dataDir, '--allow-older');
+    expect(warnings.join()).toContain('The old data reaches revision 3');
     expect(readFileSync(databaseOf(movedTo[0]!)).equals(old)).toBe(true);
     expect(statSync(databaseOf(dataDir)).uid).toBe(uid);
     await etcd.restart();
     expect(await etcd.etcdctl('get', 'route')).toBe('route\ngood\n');
     expect(await ids()).toEqual(before);
     await expect(etcd.etcdctl('watch', 'route', '--rev', '4')).rejects.toThrow('compacted');
+    await etcd.etcdctl('put', 'route', 'later');
+    await etcd.kill();
+    await expect(replace(dataDir)).rejects.toThrow('is newer than the backups');
   });
 
   test('raises the revision above a bump that the backups have not seen', async () => {

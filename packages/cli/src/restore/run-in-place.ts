@@ -1,11 +1,13 @@
 import {
   applyInPlace,
+  checkNewerData,
   openStoppedMember,
   parseOwner,
   planMemberDirectories,
   planInPlace,
   previewInPlace,
   refuseOtherCluster,
+  withWarnings,
 } from '@etcd-ops/actions/restore';
 import { ownText } from '@etcd-ops/texts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
@@ -45,9 +47,11 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
     { ...options, markCompacted: markCompacted || bumpRevision > 0, plan: false },
     signal,
   );
-  const inPlace = planInPlace(source, old, given);
+  const planned = planInPlace(source, old, given);
   if (!options.allowOtherCluster) refuseOtherCluster(source, old);
-  const { restore, directories } = inPlace;
+  const restore = withWarnings(planned.restore, await checkNewerData(source, old, signal));
+  const inPlace = { ...planned, restore };
+  const { directories } = inPlace;
   if (inPlace.membership !== undefined) {
     noteIdleFlags(options, MEMBERSHIP_FLAGS);
   }

@@ -35,13 +35,14 @@ import type { RestoreOptions } from './restore-flags.ts';
 export async function runRestore(options: RestoreOptions): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
   // Wrong member flags are refused before any backup is read.
-  planMemberDirectories(options);
+  const given = planMemberDirectories(options);
+  const isShared = given.members.length < given.initialCluster.length;
   // A mirror continues from the restored revision, and its target has no clients yet.
   const wanted = options.forMirror === undefined ? options : { ...options, bump: false };
   const { bump, bumpRevision, keepHistory } = wanted;
   refuseCompactedHistory({ bump, bumpRevision, keepHistory }, asFlag);
   using cancel = cancelOnSignal();
-  await using source = await planSource(wanted, cancel.signal);
+  await using source = await planSource({ ...wanted, isShared }, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
   if (toFile !== undefined) {

@@ -15,6 +15,8 @@ import {
 /** How to connect to a daemon or fleet: the state directory of a daemon with a private NATS server, or else the NATS options. */
 export interface CapturedBy {
   stateDir?: string | undefined;
+  /** A state directory that this user may not read, so that it is unknown which cluster its daemon backs up. */
+  forbiddenStateDir?: string | undefined;
   nats?: Readonly<Record<string, unknown>> | undefined;
 }
 

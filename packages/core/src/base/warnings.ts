@@ -305,8 +305,18 @@ const TEXTS = {
   hashNotChecked: (_facts: Record<string, never>) => 'No hash was checked, only the structure of the file.',
   nothingReplaced: ({ path }: { path: string }) =>
     `${path} contained no data. Check that it is the data directory of your etcd.`,
-  replacesNewerData: ({ revision }: { revision: number }) =>
-    `The old data directory reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If you need writes that a running daemon has not uploaded yet, restore again after the daemon has uploaded its next incremental backup.`,
+  backlogIncluded: ({ path, first, last }: { path: string; first: number; last: number }) =>
+    `Revisions ${first} to ${last} were not in the backups yet. They come from the daemon's state directory ${path}.`,
+  backlogLeftOut: ({ path, revision }: { path: string; revision: number }) =>
+    `Changes after revision ${revision} in the daemon's state directory ${path} cannot be used, and are left out.`,
+  backlogDiverged: ({ path }: { path: string }) =>
+    `The daemon's state directory ${path} has changes that do not continue the history in the backups. They are left out.`,
+  backlogSetAside: ({ path }: { path: string }, say: Surface) =>
+    `The daemon has set aside captured changes that may be missing from the backups. They are left out. To see them, run ${say.command('inspect', path)}.`,
+  oldDataAhead: ({ revision, restored }: { revision: number; restored: number }) =>
+    `The old data reaches revision ${revision}, and the backups end at revision ${restored}. Any later writes are only in the old data, which is moved aside.`,
+  oldDataDamaged: ({ problem }: { problem: string }) =>
+    `The old data is damaged (${problem}), and may have writes that the backups lack. It is moved aside.`,
   logMissing: (_facts: Record<string, never>) =>
     `No write-ahead log was found beside the database file. ${WITHOUT_LOG_ADVICE}`,
   logEmpty: ({ walDir }: { walDir: string }) => `${walDir} contains no log. ${WITHOUT_LOG_ADVICE}`,

@@ -3,6 +3,7 @@
  * directories are next to the data directory of the private NATS. Each contains either a whole data directory that was unusable, or the
  * event stream of one cluster whose changes were not found byte for byte in the backups.
  */
+import { readdirSync } from 'node:fs';
 import { copyFile, link, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -25,6 +26,15 @@ const STREAM_FILES = [
 
 export function setAsidePath(stateDir: string): string {
   return `${privateStorePath(stateDir)}${SET_ASIDE}${Date.now()}`;
+}
+
+export function hasSetAside(stateDir: string): boolean {
+  const store = privateStorePath(stateDir);
+  try {
+    return readdirSync(dirname(store)).some((name) => name.startsWith(basename(store) + SET_ASIDE));
+  } catch {
+    return false;
+  }
 }
 
 /**

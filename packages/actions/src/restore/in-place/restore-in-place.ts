@@ -27,7 +27,6 @@ import { applyClusterRestore, type RestoreDestination } from '../apply-restore.t
 import type { MemberPlan } from '../member-directories.ts';
 import type { PlannedRestore } from '../plan-restore.ts';
 import type { RestoreContext } from '../restore-request.ts';
-import { isNewestState } from '../newest-state.ts';
 import { withBumpFor } from '../revision-bump.ts';
 import { discardFill, fillMember } from './fill-member.ts';
 import { asideName } from './folder-names.ts';
@@ -52,6 +51,7 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
   const { dataDir, walDir } = old;
   const { plan } = planned;
   refuseLowBump(planned, old);
+  const emptyWarnings = old.hasData ? [] : [new Warning('nothingReplaced', { path: dataDir })];
   return {
     old,
     membership,
@@ -65,7 +65,7 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
       ...withBumpFor({ ...planned, highestSeen: old.revision }, { dataDirs: [spec], initialCluster: [spec] }),
       plan: {
         ...plan,
-        warnings: [...plan.warnings, ...oldDataWarnings(planned, old), ...v2Warnings(old.v2Keys ?? [], old)],
+        warnings: [...plan.warnings, ...emptyWarnings, ...v2Warnings(old.v2Keys ?? [], old)],
       },
       keyEvidence: old.database === undefined ? undefined : { kind: 'database', path: old.database },
     },
@@ -158,15 +158,6 @@ function refuseLowBump({ bumped, changes }: PlannedRestore, { revision: oldRevis
       },
     });
   }
-}
-
-function oldDataWarnings({ plan, captured }: PlannedRestore, old: StoppedMember): Warning[] {
-  const { hasData, dataDir, revision = 0 } = old;
-  if (!hasData) {
-    return [new Warning('nothingReplaced', { path: dataDir })];
-  }
-  const isAhead = captured !== undefined && isNewestState(plan, captured) && revision > plan.revision;
-  return isAhead ? [new Warning('replacesNewerData', { revision })] : [];
 }
 
 function oneOfSeveral(path: string, members: readonly MemberSpec[]): EtcdOpsError {

@@ -39,6 +39,11 @@ export interface Provenance {
   sourceClusterId: string;
   /** The members that the restored snapshot listed. */
   sourceMemberIds: string[];
+  /** The restored state. */
+  timeline?: number | undefined;
+  revision?: number | undefined;
+  /** The revision at which etcd starts, after any bump. */
+  startRevision?: number | undefined;
 }
 
 /** The content of a receipt file. Every restore writes the provenance, and only a restore with a request ID writes the other fields. */
@@ -70,7 +75,20 @@ export async function readProvenance(memberFolder: string): Promise<Provenance |
   const { provenance } = ((await readReceiptFile(memberFolder)) ?? {}) as { provenance?: Partial<Provenance> | null };
   const { clusterId, sourceClusterId, sourceMemberIds } = provenance ?? {};
   const isValid = isId(clusterId) && isId(sourceClusterId) && Array.isArray(sourceMemberIds);
-  return isValid ? { clusterId, sourceClusterId, sourceMemberIds: sourceMemberIds.filter(isId) } : undefined;
+  if (!isValid) return undefined;
+  const [timeline, revision, startRevision] = [
+    provenance?.timeline,
+    provenance?.revision,
+    provenance?.startRevision,
+  ].map((value) => (Number.isSafeInteger(value) ? value : undefined));
+  return {
+    clusterId,
+    sourceClusterId,
+    sourceMemberIds: sourceMemberIds.filter(isId),
+    timeline,
+    revision,
+    startRevision,
+  };
 }
 
 async function readReceiptFile(directory: string): Promise<unknown> {

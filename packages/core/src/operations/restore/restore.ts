@@ -111,8 +111,9 @@ async function buildMembers(
     ...bumpOf(options, settings),
     warnings: [...plan.warnings, ...warnings],
   };
-  const clusterId = report.clusterId.toString(16);
-  return { report, provenance: { clusterId, sourceClusterId: full.manifest.clusterId, sourceMemberIds } };
+  const ids = { clusterId: report.clusterId.toString(16), sourceClusterId: full.manifest.clusterId, sourceMemberIds };
+  const { timeline, revision } = plan;
+  return { report, provenance: { ...ids, timeline, revision, startRevision: settings.bumpedRevision ?? revision } };
 }
 
 interface BuiltDatabase extends Pick<WrittenRows, 'fetched' | 'appended'> {
