@@ -279,7 +279,14 @@ async function planBackups(
     ...request.wanted,
     ...(resumedState && { to: { kind: 'revision' as const, ...resumedState } }),
   };
-  const plan = () => planClusterRestore(wanted, { backups, signal, onProgress, isPreview: request.isPreview });
+  const plan = () =>
+    planClusterRestore(wanted, {
+      backups,
+      signal,
+      onProgress,
+      isPreview: request.isPreview,
+      etcdRevision: observed.liveRevision,
+    });
   const planned = await orError(plan);
   if (isEtcdOpsError(planned)) {
     const hasDisk =

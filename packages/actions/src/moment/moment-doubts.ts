@@ -24,6 +24,8 @@ export interface DoubtOptions {
   records?: WriterRecords | undefined;
   /** Set for a restore, whose warnings then advise how to get the changes that are missing from the backups. */
   stage?: 'planned';
+  /** The revision of the etcd that a restore replaces, if it is known. */
+  etcdRevision?: number | undefined;
   nowMs?: number | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -39,7 +41,7 @@ export async function momentDoubts(
   backups: ListedBackups,
   to: WantedMoment,
   found: State,
-  { records: given, stage, nowMs = Date.now(), signal }: DoubtOptions = {},
+  { records: given, stage, etcdRevision, nowMs = Date.now(), signal }: DoubtOptions = {},
 ): Promise<Warning[]> {
   // A revision or a backup name identifies the state exactly, so no warning is needed, even after an accidental deletion.
   if (to.kind === 'revision' || to.kind === 'snapshot') return [];
@@ -52,8 +54,8 @@ export async function momentDoubts(
   );
   if (to.kind === 'latest') doubts.push(...formerEndWarnings(inventory, found.timeline, records, nowMs));
   if (to.kind === 'time') {
-    const ofFormer = formerEndWarnings(inventory, found.timeline, records, nowMs);
-    doubts.unshift(...timeAfterBackups(to.timeMs, found, { backups, records, missing: [...doubts, ...ofFormer] }));
+    const missing = [...doubts, ...formerEndWarnings(inventory, found.timeline, records, nowMs)];
+    doubts.unshift(...timeAfterBackups(to.timeMs, found, { backups, records, missing, etcdRevision }));
     const skew = skewAt(records.writers, to.timeMs);
     if (skew !== undefined) doubts.push(new Warning('clocksDiffer', skew));
   }

@@ -1,4 +1,4 @@
-import { restorableRanges, Warning, type RestorePlan } from '@etcd-ops/core';
+import { restorableRanges, Warning, type RestorePlan, type WarningId } from '@etcd-ops/core';
 import type { ListedBackups } from './listed-backups.ts';
 import { findSeenAfterEnd } from './unstored-changes.ts';
 import { findLastSeen, findStop, type WriterRecords } from './writer-records.ts';
@@ -6,11 +6,16 @@ import { findLastSeen, findStop, type WriterRecords } from './writer-records.ts'
 /** A state counts as known for this long after it was last seen, as it does at the start of a pause. */
 const KNOWN_FOR_MS = 5_000;
 
+/** A revision this far above the backups comes from the bump of a restore, and not from writes. */
+const BUMP_MIN = 1_000_000_000;
+const DAEMON_GONE: readonly WarningId[] = ['writerSilent', 'writerUnreachable', 'writerWithoutEtcd'];
+
 interface Evidence {
   backups: Pick<ListedBackups, 'inventory' | 'unstored'>;
   records: WriterRecords;
   /** The warnings about the changes that are missing at the end of the timeline. */
   missing: readonly Warning[];
+  etcdRevision?: number | undefined;
 }
 
 /**
@@ -21,7 +26,7 @@ interface Evidence {
 export function timeAfterBackups(
   timeMs: number,
   { timeline, revision, latestObservedMs = 0 }: Pick<RestorePlan, 'timeline' | 'revision' | 'latestObservedMs'>,
-  { backups, records, missing }: Evidence,
+  { backups, records, missing, etcdRevision = 0 }: Evidence,
 ): Warning[] {
   const end = restorableRanges(backups.inventory).findLast((range) => range.timeline === timeline);
   if (end?.to !== revision) return [];
@@ -39,6 +44,11 @@ export function timeAfterBackups(
     return [new Warning('timeAfterBackups', { ...facts, reached: seen.revision })];
   }
   if (isOverdue) return [new Warning('timeAfterBackups', facts)];
+  // While the daemon reports, a higher revision in etcd only waits for its upload. After a one-off backup, it is expected.
+  const isDaemonGone = missing.some(({ id }) => DAEMON_GONE.includes(id));
+  if (isDaemonGone && etcdRevision > revision && etcdRevision < revision + BUMP_MIN) {
+    return [new Warning('timeAfterBackups', { ...facts, reached: etcdRevision })];
+  }
 
   // A backup after the stop is a one-off backup.
   const stopped = findStop(records, timeline);

@@ -4,6 +4,7 @@ import {
   type StandbyRecord,
   type WriterRecord,
   newWarnings,
+  Warning,
   warningsAtStage,
   type Moment,
 } from '@etcd-ops/core';
@@ -16,6 +17,7 @@ import type { WantedMoment, WantedRestore } from '../restore/restore-request.ts'
 import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { flushedBackups } from '../undelete/flushed-backups.ts';
 import type { ListedBackups } from './listed-backups.ts';
+import { refuseUnknownState } from './refuse-time.ts';
 import { resolveMoment } from './resolve-moment.ts';
 
 const START_MS = Date.now() + 3_600_000;
@@ -27,6 +29,7 @@ interface Scene extends Pick<ListedBackups, 'unstored'> {
   other?: Partial<WriterRecord>;
   standby?: Partial<NonNullable<StandbyRecord['seen']>>;
   second?: number;
+  etcdRevision?: number;
   to?: WantedMoment;
 }
 
@@ -239,7 +242,28 @@ const CAPTURED = { reason: 'the store is full', captured: { timeline: 1, revisio
 test.for<[string, boolean, number, Scene]>([
   ['an idle cluster', false, 30, { second: 30 }],
   ['a lost host', false, 900, {}],
-  ['a one-off backup', false, 900, { writer: { state: 'ended' } }],
+  ['a lost host whose etcd has no later writes', false, 900, { etcdRevision: 5 }],
+  ['a lost host whose etcd has later writes', true, 900, { etcdRevision: 6 }],
+  ['a lost host whose etcd was bumped', false, 900, { etcdRevision: 1_000_000_005 }],
+  ['a one-off backup', false, 900, { writer: { state: 'ended' }, etcdRevision: 6 }],
+  [
+    'only lease TTLs that wait',
+    false,
+    30,
+    { second: 30, unstored: { ...CAPTURED, isPaused: true, captured: { timeline: 1, revision: 5 } } },
+  ],
+  [
+    'a later timeline that waits',
+    true,
+    30,
+    { second: 30, unstored: { ...CAPTURED, captured: { timeline: 2, revision: 1 } } },
+  ],
+  [
+    'a full snapshot after the stop of the daemon',
+    false,
+    900,
+    { writer: { ...STOPPED, stoppedAt: '2001-01-01T00:00:00.000Z' } },
+  ],
   ['an upload that failed, but may have had no changes', false, 30, { second: 30, unstored: { reason: 'late' } }],
   ['a daemon that was stopped while etcd responded', true, 6, { writer: STOPPED }],
   ['the first seconds after that stop', false, 5, { writer: STOPPED }],
@@ -260,7 +284,11 @@ test.for<[string, boolean, number, Scene]>([
   await using scratch = tempDir();
   const backups = { kind: 'repository', ...(await backupsOf(scratch.file('backups'), scene)) } as const;
   const restore = async (wanted: WantedRestore) => {
-    await using planned = await planClusterRestore(wanted, { backups, nowMs: Date.parse(at(scene.second ?? 900)) });
+    await using planned = await planClusterRestore(wanted, {
+      backups,
+      etcdRevision: scene.etcdRevision,
+      nowMs: Date.parse(at(scene.second ?? 900)),
+    });
     return { revision: planned.plan.revision, warnings: planned.plan.warnings.map(({ id }) => id) };
   };
   const to = { kind: 'time', timeMs: Date.parse(at(second)) } as const;
@@ -270,4 +298,14 @@ test.for<[string, boolean, number, Scene]>([
   expect(await restore({ to }).catch((error: unknown) => error)).toMatchObject(isRefused ? refusal : newest);
   expect(await restore({ to, allowOlder: true })).toEqual(newest);
   expect(await restore({ to: { kind: 'latest' } })).toMatchObject({ revision: 5 });
+});
+
+test('a time in a pause is refused with the revisions on both of its sides', () => {
+  const pause = { time: at(10), from: at(0), to: at(20), timeline: 2, before: 5, after: 9 };
+  expect(() => refuseUnknownState([new Warning('timeInPause', pause)])).toThrow(
+    expect.objectContaining({
+      facts: expect.objectContaining({ timeline: 2, before: 5, after: 9 }),
+      remedy: expect.stringContaining('--revision 9 --timeline 2 for the state after'),
+    }),
+  );
 });

@@ -89,6 +89,8 @@ async function warningsOfEnds(
   for (const end of ends) {
     const to = timeline === undefined ? end : { ...end, timeline };
     const resolved = await orError(() => resolveMoment(repository, to, { allowOlder: true, signal }));
+    // A history may reach beyond the backups, but not into the future.
+    if (isEtcdOpsError(resolved, 'USAGE')) throw resolved;
     if (!isEtcdOpsError(resolved)) warnings.push(...resolved.plan.warnings);
   }
   return distinctWarnings(warnings);

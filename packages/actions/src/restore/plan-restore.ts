@@ -118,7 +118,7 @@ type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
 async function planFromRepository(
   { to, allowOlder }: WantedRestore,
   backups: Backups<'repository'>,
-  { signal, nowMs }: RestoreContext,
+  { signal, nowMs, etcdRevision }: RestoreContext,
 ): Promise<RestoreSource> {
   const { store, inventory, identities } = backups;
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
@@ -127,7 +127,7 @@ async function planFromRepository(
     readCopyTime(backups, signal),
   ]);
   const { writers } = writerRecords;
-  const resolving = { allowOlder, records: writerRecords, stage: 'planned' as const, nowMs, signal };
+  const resolving = { allowOlder, records: writerRecords, stage: 'planned' as const, etcdRevision, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
   if (allowOlder !== true) refuseUnknownState(found.warnings);
   // In a versioned bucket, newer backups may be hidden behind delete markers. "The newest state" is then refused.

@@ -45,5 +45,7 @@ export interface RestoreContext {
   onProgress?: OnRestoreProgress | undefined;
   /** Whether the plan is only shown. In that case, another tool's backups are not converted if their file names are enough for planning. */
   isPreview?: boolean | undefined;
+  /** The revision of the etcd that is replaced, if it is known. It may show writes that are missing from the backups. */
+  etcdRevision?: number | undefined;
   nowMs?: number | undefined;
 }

@@ -33,7 +33,12 @@ export interface SourceOptions
   progress: ProgressMode;
 }
 
-export async function planSource(options: SourceOptions, signal: AbortSignal): Promise<PlannedRestore> {
+/** @param etcdRevision The revision of the data that the restore replaces. */
+export async function planSource(
+  options: SourceOptions,
+  signal: AbortSignal,
+  etcdRevision?: number,
+): Promise<PlannedRestore> {
   const { target, allowOlder, skipHashCheck, maxFetchers, fromFile, keepPassword } = options;
   const wanted = {
     to: wantedMomentOf(options),
@@ -48,7 +53,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   const planFrom = async (backups: RestoreBackups): Promise<PlannedRestore> =>
     await orChosenState(wanted.to, { yes: false }, (to) =>
       withProgress(options.progress, (onProgress) =>
-        planClusterRestore({ ...wanted, to }, { backups, signal, onProgress, isPreview: options.plan }),
+        planClusterRestore({ ...wanted, to }, { backups, signal, onProgress, isPreview: options.plan, etcdRevision }),
       ),
     );
   if (fromFile !== undefined) {
