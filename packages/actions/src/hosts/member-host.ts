@@ -14,7 +14,7 @@ import { programOf, type HostService } from './inspect/host-service.ts';
 import type { HostEtcd, HostFacts } from './inspect/inspect-host.ts';
 import { readDisk, stopFileOf, type HostDisk } from './inspect/read-disk.ts';
 import { findDuplicateManifests } from './inspect/read-pods.ts';
-import { readHostFiles } from './inspect/survey-host.ts';
+import { PARKED, readHostFiles } from './inspect/survey-host.ts';
 import { getFromPort, type Port } from './reach/dial-from-host.ts';
 
 /** A host on which a recovery can stop etcd, replace its data, and start it again. */
@@ -287,8 +287,17 @@ export function unsupported(
   const { en, zh } = why ?? OTHER_WAYS[way] ?? { en: `${way} manages this etcd`, zh: `该 etcd 由 ${way} 管理` };
   const part = way === 'none' ? 'all-hosts-are-lost' : 'by-hand';
   const page = `docs/operations/${way in OTHER_WAYS ? `cluster-lost.md#${part}` : `distributions.md#${way}`}`;
+  const parked = `/etc/kubernetes/manifests${PARKED}/`;
+  // A manifest that is put back would start an etcd without data.
+  const follow =
+    way === 'none'
+      ? {
+          en: `If you have moved etcd's manifest away to stop it, move it into ${parked} and run the command again. Otherwise follow`,
+          zh: `如果你为停止 etcd 而移走了它的清单，请把清单移入 ${parked}，再重新执行该命令。否则请按`,
+        }
+      : { en: 'Follow', zh: '请按' };
   return new EtcdOpsError('HOST_UNSUPPORTED', {
     message: { en: `${label}: ${en}`, zh: `${label}：${zh}` },
-    remedy: { en: `Nothing was changed. Follow ${page}.`, zh: `未改动任何内容。请按 ${page} 操作。` },
+    remedy: { en: `Nothing was changed. ${follow.en} ${page}.`, zh: `未改动任何内容。${follow.zh} ${page} 操作。` },
   });
 }
