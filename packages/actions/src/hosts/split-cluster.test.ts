@@ -1,8 +1,9 @@
 import { DEFAULT_CLUSTER_ID, type RecordedCluster, type RecordedMember } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
+import type { RebuildRequest } from './hosts-request.ts';
 import { refuseOtherCluster, type KnownBackups } from './known-backups.ts';
 import type { MemberHost } from './member-host.ts';
-import { beforeSplit, ownClusterIds } from './split-cluster.ts';
+import { beforeSplit, ownClusterIds, refuseSplitQuorum } from './split-cluster.ts';
 
 const [ORIGINAL, WITH_TOKEN, FOREIGN] = [1n, 2n, 3n];
 const member = (name: string) => ({ name, peerUrls: [`http://${name}.invalid:2380`] }) as RecordedMember;
@@ -35,6 +36,7 @@ test.each<[string, KnownBackups, MemberHost, boolean]>([
     host(member('m4'), DEFAULT_CLUSTER_ID),
     true,
   ],
+  ['a stopped member of another cluster', AFTER, host(MEMBERS[1]!, FOREIGN), false],
   ['another cluster at the address of a member', AFTER, host(MEMBERS[1]!, FOREIGN, [MEMBERS[1]!]), false],
   ['a larger cluster that has the default member', BEFORE, host(MEMBERS[1]!, FOREIGN, [DEFAULT, MEMBERS[1]!]), false],
   ['a split host of another cluster', AFTER, host(member('x1'), DEFAULT_CLUSTER_ID, [DEFAULT]), false],
@@ -60,4 +62,21 @@ test('the hosts decide whether a single default member is the result of a split'
   expect(beforeSplit(AFTER, [host(MEMBERS[0]!, ORIGINAL)]).recorded?.members).toEqual(MEMBERS);
   // Without earlier members, the settings of the hosts have to name them.
   expect(beforeSplit(backups([DEFAULT_CLUSTER_ID], [DEFAULT]), [FIRST]).recorded).toBeUndefined();
+});
+
+test('backups without ids or members, and a host without data, change no ids', () => {
+  expect(ownClusterIds(FIRST, { ...BEFORE, clusterIds: [] })).toEqual([]);
+  const unrecorded = beforeSplit({ ...BEFORE, recorded: undefined }, [FIRST]);
+  expect(ownClusterIds(FIRST, unrecorded)).toEqual([ORIGINAL]);
+  expect(ownClusterIds({ ...FIRST, running: undefined, disk: {} } as MemberHost, BEFORE)).toEqual([ORIGINAL]);
+});
+
+test('only recover quorum is refused, and only if a running etcd shows the split', () => {
+  const refusal = (action: string, ...hosts: MemberHost[]) =>
+    expect(() => refuseSplitQuorum(hosts, { action, ssh: ['m1'] } as unknown as RebuildRequest));
+  const [stopped, sound] = [host(MEMBERS[1]!, DEFAULT_CLUSTER_ID), host(MEMBERS[2]!, ORIGINAL, MEMBERS)];
+  refusal('quorum', FIRST, sound).toThrow(/^On m1, etcd runs as a separate cluster/);
+  refusal('cluster', FIRST, sound).not.toThrow();
+  refusal('quorum', stopped, sound).not.toThrow();
+  refusal('quorum', FIRST).not.toThrow();
 });
