@@ -1,6 +1,5 @@
 import type { Host } from '../choose-cluster/list-known.ts';
 import type { Call, HostSettings } from '../options/call.ts';
-import { readSavedSettings } from '../settings/saved-settings.ts';
 import { findDefaultFile } from './default-config.ts';
 
 /**
@@ -14,6 +13,7 @@ export async function readHostSettings(
 ): Promise<HostSettings | undefined> {
   const recover = commands.find(({ name }) => name === 'recover')!;
   for (const path of [used?.path, findDefaultFile(host)].filter((one) => one !== undefined)) {
+    const { readSavedSettings } = await import('../settings/saved-settings.ts');
     try {
       const { saved } = await readSavedSettings(path, recover, commands);
       const daemon = saved.daemonOptions();

@@ -3,7 +3,6 @@ import { planMemberDirectories, type PlannedRestore } from '@etcd-ops/actions/re
 import { EtcdOpsError, type RecordedMember } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { currentCall } from '../options/call.ts';
-import { describeChoices } from './member-choices.ts';
 import type { RestoreOptions } from './restore-flags.ts';
 
 /**
@@ -27,6 +26,7 @@ export async function refuseAmbiguous(
   if (local.directory !== 'own' && !mayBeMeant) return;
   // The cluster may have been moved to a single member on purpose, so its former members count only on one of their hosts.
   if (members !== planned.recordedMembers && local.name === undefined) return;
+  const { describeChoices } = await import('./member-choices.ts');
   const names = local.members.map(({ name }) => name);
   const where: LocalizedText =
     local.directory === 'own'

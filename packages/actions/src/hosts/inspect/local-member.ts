@@ -13,16 +13,9 @@ import { homedir, hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { identityOfWal, parseInitialCluster, type MemberSpec, type RecordedMember } from '@etcd-ops/core';
 import { dialsOwnHost } from '@etcd-ops/core/addresses';
-import { DATA_DIR } from '../../members/plan-join.ts';
-import { localShell, type HostShell } from '../host-shell.ts';
-import { isSameMember } from '../member-host.ts';
 import { isThisMachine } from '../reach/connect-host.ts';
 import { hostOfUrl } from '../reach/destinations.ts';
-import { programOf, type HostService } from './host-service.ts';
-import { readEtcd, readProcesses, type HostEtcd } from './inspect-host.ts';
-import { readManifest, readPods } from './read-pods.ts';
-import { readUnits } from './read-units.ts';
-import { surveyHost } from './survey-host.ts';
+import type { HostEtcd } from './inspect-host.ts';
 
 export interface LocalMemberSearch {
   /** The members that are recorded in the backups. */
@@ -55,14 +48,23 @@ const ASIDE_SUFFIX = /^[._-]?(?:old|ba[ck]|orig|save|broken|corrupt|lost|\d{4})/
 export async function findLocalMember(search: LocalMemberSearch): Promise<LocalMember> {
   const { members, dataDir, savedEndpoints, root = '' } = search;
   const isTarget = (path: string): boolean => [path, root + path].some((one) => realPath(one) === realPath(dataDir));
-  const memberOf = (etcd: HostEtcd) => members.find((member) => isSameMember(member, etcd));
-  const etcds = await findEtcds(search, (etcd) => memberOf(etcd) !== undefined);
-  const owners = etcds.filter((etcd) => etcd.dataDir !== undefined && isTarget(etcd.dataDir));
-  const configured = etcds.filter((etcd) => memberOf(etcd) !== undefined);
-  const owner = owners.map(memberOf).find(Boolean) ?? findFormerOwner(dataDir, members);
+  const memberOf = (etcd: HostEtcd) =>
+    members.find(({ peerUrls }) => peerUrls.some((url) => etcd.peerUrls.includes(url)));
   const atThisAddress = members.filter(
     ({ name, peerUrls }) => name === hostname() || peerUrls.some((url) => isThisMachine(hostOfUrl(url))),
   );
+  const manifests = readMovedManifests(root);
+  // Reading the settings takes longer than a small restore, so it is skipped on a machine that shows no sign of etcd.
+  const mayRunEtcd =
+    savedEndpoints !== undefined || atThisAddress.length + manifests.length > 0 || hasEtcdService(root);
+  const { installed = [], moved = [] } = mayRunEtcd
+    ? await (await import('./local-etcds.ts')).readLocalEtcds(manifests, search)
+    : {};
+  // Anybody may have left a manifest in /tmp, so it counts only if it is of a recorded member.
+  const etcds = [...installed, ...moved.filter(memberOf)];
+  const owners = etcds.filter((etcd) => etcd.dataDir !== undefined && isTarget(etcd.dataDir));
+  const configured = etcds.filter(memberOf);
+  const owner = owners.map(memberOf).find(Boolean) ?? findFormerOwner(dataDir, members);
   const hasLocalEndpoints = savedEndpoints?.every(isLocalEndpoint) === true;
   const isMemberHost = owner !== undefined || configured.length > 0 || atThisAddress.length > 0;
   const isSetUpAsMember = savedEndpoints !== undefined && (hasLocalEndpoints || isMemberHost);
@@ -86,30 +88,19 @@ export async function findLocalMember(search: LocalMemberSearch): Promise<LocalM
   }
   // Without its settings, a member's host is taken to use the directory that kubeadm and most units use.
   const hasKubeadmCertificate = existsSync(`${root}/etc/kubernetes/pki/etcd/peer.crt`);
-  const isUsual = (isMemberHost || hasKubeadmCertificate) && isTarget(DATA_DIR);
+  const isUsual = (isMemberHost || hasKubeadmCertificate) && isTarget('/var/lib/etcd');
   return { members, name, directory: isUsual ? 'own' : 'unknown', isSetUpAsMember };
 }
 
-/** Reads the settings of every etcd on this machine. A manifest outside the kubelet's folder counts only if `isRecorded` accepts it. */
-async function findEtcds(
-  { root = '', signal }: LocalMemberSearch,
-  isRecorded: (etcd: HostEtcd) => boolean,
-): Promise<HostEtcd[]> {
-  const shell: HostShell = { ...localShell(), root };
-  const read = async (services: readonly HostService[]): Promise<HostEtcd[]> => {
-    const etcds = services.filter((service) => programOf(service) === 'etcd');
-    const settings = await Promise.all(etcds.map((etcd) => readEtcd(shell, etcd, signal).catch(() => undefined)));
-    return settings.filter((one) => one !== undefined);
-  };
-  // A restore must also work where the survey cannot run, such as in a container without a shell.
-  const parts = await surveyHost(shell, [], signal).catch(() => undefined);
-  const installed = await read(parts ? [...readPods(parts), ...readUnits(parts), ...readProcesses(parts)] : []);
-  signal?.throwIfAborted();
-  return [...installed, ...(await read(readMovedManifests(root))).filter(isRecorded)];
+/** Returns whether a kubelet or a unit of etcd is installed. */
+function hasEtcdService(root: string): boolean {
+  const units = ['etc', 'lib', 'usr/lib'].flatMap((folder) => entriesOf(`${root}/${folder}/systemd/system`));
+  const hasKubelet = ['etc/kubernetes', 'var/lib/kubelet'].some((folder) => existsSync(`${root}/${folder}`));
+  return hasKubelet || units.some((path) => /etcd(?!-ops)/.test(basename(path)));
 }
 
 /** Reads the manifests in the places to which operators move them to stop a static pod. */
-function readMovedManifests(root: string): HostService[] {
+function readMovedManifests(root: string): [path: string, text: string][] {
   const kubernetes = `${root}/etc/kubernetes`;
   const parents = [kubernetes, `${root}/root`, `${root}/tmp`, homedir()];
   const folders = parents.flatMap((parent) => [
@@ -119,9 +110,8 @@ function readMovedManifests(root: string): HostService[] {
   return folders
     .flatMap(entriesOf)
     .filter((path) => /^\.?etcd\.ya?ml/.test(basename(path)))
-    .flatMap((path) =>
-      orElse([], () => (statSync(path).isFile() ? readManifest(path, readFileSync(path, 'utf8')) : [])),
-    );
+    .filter((path) => orElse(false, () => statSync(path).isFile()))
+    .map((path) => [path, orElse('', () => readFileSync(path, 'utf8'))]);
 }
 
 /** Returns the member whose data is in the directory, or was moved aside within it or next to it. */
