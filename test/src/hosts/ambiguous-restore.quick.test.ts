@@ -42,9 +42,11 @@ test('on a member, a restore without member flags is refused with three commands
   expect(more).toEqual([]);
   expect(whole).toMatch(new RegExp(`^recover cluster --ssh ${hostname()} --time \\S+Z --leases drop$`));
   const peers = MEMBERS.map(({ name, peerUrls }) => `${name}=${peerUrls[0]}`).join(',');
-  expect(member).toBe(
-    `restore --revision 3 --timeline 1 --data-dir ${scratch.file('etcd')} --name m2 --initial-cluster ${peers} --leases drop --cert member.crt`,
+  expect(member).toMatch(
+    /^restore --revision 3 --timeline 1 --bump-revision 9999999997 .* --leases drop --cert member.crt$/,
   );
+  expect(member).toContain(`--name m2 --data-dir ${scratch.file('etcd')} `);
+  expect(member).toContain(`--initial-cluster ${peers} `);
   expect(await on('member', copy!)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('standalone etcd') });
   expect([existsSync(scratch.file('etcd-copy/member')), existsSync(scratch.file('etcd'))]).toEqual([true, false]);
   expect(await on('member', member!)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('member m2') });

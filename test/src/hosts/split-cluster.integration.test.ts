@@ -33,8 +33,7 @@ test('recover cluster makes one cluster of split hosts, whether or not the split
   await expect(cluster.recover('quorum')).rejects.toThrow('On m1, m2, m3, etcd runs as a separate cluster');
   await recover('stored');
 
-  await cluster.recover('undo');
-  expect(await cluster.values()).toEqual(['m1', 'm2', 'm3']);
+  await split(cluster);
   await repository.backUp({ endpoints: [hosts[1]!.endpoint] });
   expect(await readRecordedCluster(repository.store, 'prod')).toMatchObject({ timeline: 2, members: { length: 1 } });
   await hosts[2]!.systemctl('stop');

@@ -27,7 +27,13 @@ export {
 } from './member-directories.ts';
 export { asFlags, type FormatOptions, otherMembersWarnings } from './member-warnings.ts';
 export { nextStep } from './next-step.ts';
-export { type FormatRestore, otherMemberRestores, refuseRelativeTime, REPLACED_OPTIONS } from './other-members.ts';
+export {
+  type FormatRestore,
+  memberRestore,
+  otherMemberRestores,
+  refuseRelativeTime,
+  REPLACED_OPTIONS,
+} from './other-members.ts';
 export { parseOwner } from './owner.ts';
 export { comparePasswords, hashPasswords } from './passwords.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore, withWarnings } from './plan-restore.ts';

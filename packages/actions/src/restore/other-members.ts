@@ -41,7 +41,7 @@ export function otherMemberRestores(
 ): { name: string; command: string }[] {
   return members.initialCluster
     .filter(({ name }) => !members.members.some(({ member }) => member === name))
-    .map(({ name }) => ({ name, command: format(restoreOf(name, planned, members)) }));
+    .map(({ name }) => ({ name, command: format(memberRestore(name, planned, members)) }));
 }
 
 /**
@@ -56,7 +56,7 @@ export function refuseRelativeTime(
 ): void {
   if (typedTime === undefined || members.members.length >= members.initialCluster.length) return;
   if (!isRelativeTime(typedTime)) return;
-  const commands = members.initialCluster.map(({ name }) => format(restoreOf(name, planned, members)));
+  const commands = members.initialCluster.map(({ name }) => format(memberRestore(name, planned, members)));
   const lines = commands.map((command) => `\n  ${command}`).join('');
   throw new EtcdOpsError('USAGE', {
     message: {
@@ -70,7 +70,8 @@ export function refuseRelativeTime(
   });
 }
 
-function restoreOf(
+/** Returns the options that restore the planned state for one member. */
+export function memberRestore(
   name: string,
   { plan, wanted: { to }, bumped, input }: Planned,
   { members, initialCluster, token }: MemberPlan,

@@ -2,7 +2,13 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { LocalMember } from '@etcd-ops/actions/hosts';
-import { memberList, type PlannedRestore } from '@etcd-ops/actions/restore';
+import {
+  memberList,
+  memberRestore,
+  planMemberDirectories,
+  withBumpFor,
+  type PlannedRestore,
+} from '@etcd-ops/actions/restore';
 import { PLAIN_SURFACE, type Remedy } from '@etcd-ops/core';
 import { currentCall } from '../options/call.ts';
 import { flagsOf } from '../options/flag-index.ts';
@@ -13,6 +19,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 import { givenFlags } from '../output/reach-flags.ts';
 import { chosenStoreSpec } from '../store/chosen-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
+import { formatMemberCommand } from './member-command.ts';
 import { restoreFlags, type RestoreOptions } from './restore-flags.ts';
 
 type Options = RestoreOptions & { dataDir: string };
@@ -28,19 +35,25 @@ export async function describeChoices(
   options: Options,
   hasSavedHosts: boolean,
 ): Promise<Remedy> {
+  const copy = copyWords(local, options);
+  if (options.forMirror !== undefined) {
+    return (say) => ({
+      en: `Nothing was changed. Restore the target of the mirror into another directory: ${say.command(...copy)}.`,
+      zh: `未改动任何内容。请把镜像的目标恢复到其他目录：${say.command(...copy)}。`,
+    });
+  }
   const recover = await recoverWords(options, hasSavedHosts);
   const names = local.name === undefined ? local.members.map(({ name }) => name) : [local.name];
-  const copy = copyWords(local, options);
   return (say) => {
     // With --destination, the store flags of this command must not be added, because they belong to the primary store.
     const whole = (options.destination === undefined ? say : PLAIN_SURFACE).command(...recover);
-    const members = names.map((name) => say.command(...memberWords(name, local, planned, options)));
+    const members = names.map((name) => memberCommand(name, local, planned, options));
     const one =
       local.name === undefined
         ? { en: 'To restore one member on each host, with its own name', zh: '要在每台主机上按成员名各自恢复' }
         : {
-            en: `To restore only ${local.name}, before the other members`,
-            zh: `要先只恢复 ${local.name}，再恢复其他成员`,
+            en: `To restore only ${local.name}, and get the commands for the other hosts`,
+            zh: `要只恢复 ${local.name}，并得到其他主机的命令`,
           };
     return {
       en: `Nothing was changed. To restore the whole cluster on all its hosts: ${whole}. ${one.en}: ${members.join(', ')}. To make a standalone copy: ${say.command(...copy)}.`,
@@ -51,8 +64,8 @@ export async function describeChoices(
 
 async function recoverWords(options: Options, hasSavedHosts: boolean): Promise<string[]> {
   const recoverFlags = currentCall()?.commands.find(({ name }) => name === 'recover')?.flags ?? {};
-  // The flags about members are left out, because `recover` reads each host's own settings.
-  const shared = namesOf(recoverFlags).filter((name) => !inSection('member').includes(name));
+  // The flags about members are left out, because `recover` reads each host's own settings. Its bump keeps no history.
+  const shared = namesOf(recoverFlags).filter((name) => ![...inSection('member'), 'keep-history'].includes(name));
   if (options.destination === undefined) {
     const ssh = hasSavedHosts ? [] : ['--ssh', hostname()];
     return ['recover', 'cluster', ...ssh, ...givenFlags((name) => shared.includes(name))];
@@ -66,19 +79,12 @@ async function recoverWords(options: Options, hasSavedHosts: boolean): Promise<s
   return ['recover', 'cluster', '--ssh', hostname(), ...flagWords(store, location), ...others];
 }
 
-function memberWords(name: string, { members }: LocalMember, { plan }: PlannedRestore, options: Options): string[] {
-  // Every host must restore the same state, and a time or "the newest" could mean another revision on each.
-  const point =
-    options.snapshot === undefined
-      ? ['--revision', String(plan.revision), '--timeline', String(plan.timeline)]
-      : ['--snapshot', options.snapshot];
-  const replaced = [...inSection('point'), 'data-dir', 'name', 'initial-advertise-peer-urls', 'for-mirror'];
-  return [
-    'restore',
-    ...point,
-    ...['--data-dir', options.dataDir, '--name', name, '--initial-cluster', memberList(members)],
-    ...givenFlags((flag) => !replaced.includes(flag)),
-  ];
+function memberCommand(name: string, { members }: LocalMember, planned: PlannedRestore, options: Options): string {
+  const initialCluster = memberList(members);
+  const directories = planMemberDirectories({ ...options, name, initialCluster, initialAdvertisePeerUrls: undefined });
+  // The bump for a separately restored member is the same on every host.
+  const bumped = withBumpFor(planned, { ...directories, dataDirs: directories.members });
+  return `\`${formatMemberCommand(memberRestore(name, bumped, directories))}\``;
 }
 
 function copyWords({ directory }: LocalMember, { dataDir, walDir }: Options): string[] {
