@@ -83,10 +83,19 @@ test('a new watch repeats revisions with the times of the first attempt, and for
   expect(receive(20, 40)).toBe(1);
 });
 
+test('an answer that arrives late does not replace a newer one', () => {
+  const { detector, receive } = watching();
+  const answerFirst = detector.asking(ms(1));
+  detector.asking(ms(9))(10);
+  answerFirst(10);
+  expect(receive(11, 30)).toBe(9);
+});
+
 test('what was seen before the clock was set back proves nothing', () => {
   const { detector, run } = watching();
   run(1, 5);
-  expect(detector.receiving(11, ms(-60))).toBe(0);
+  expect([detector.receiving(11, ms(-60)), detector.receiving(11, ms(4))]).toEqual([0, ms(0)]);
+  expect(detector.currentBefore(11, ms(60))).toBe(ms(0));
 });
 
 test('a long pause keeps its start', () => {

@@ -100,6 +100,11 @@ test.for<[string, Scene, Record<number, string>]>([
     { 60: '10 paused 50-90 up to 30', 81: '20 paused 50-90 up to 30' },
   ],
   [
+    'a catch-up shows nothing about a pause with an unknown start',
+    { stamps: [late(20, 80), late(30, 82), live(31, 99)] },
+    { 81: '20 paused -100-82 up to 30' },
+  ],
+  [
     'a pause that follows the backups of version 0.11 is recorded',
     { stamps: [[10, 0], late(20, 20), live(21, 99)] },
     { 4: '10', 10: '10 paused 0-20 up to 20' },
@@ -117,7 +122,7 @@ test.for<[string, Scene, Record<number, string>]>([
   [
     'a full snapshot of an idle cluster shortens a pause from its time on',
     { stamps: [live(10, 0), late(20, 80, 0), live(21, 99)], fulls: [[10, 40]] },
-    { 45: '10', 46: '10 paused 40-80 up to 20' },
+    { 30: '10 paused 0-80 up to 20', 40: '10', 46: '10 paused 40-80 up to 20' },
   ],
   [
     'stale and derived snapshots show nothing',
@@ -162,6 +167,11 @@ test.for<[string, Scene, Record<number, string>]>([
       ],
     },
     { [-50]: '5 timeUncertain', 70: '10 timeUncertain', 100: '40 timeUncertain', 200: 'TIME_NOT_RESTORABLE' },
+  ],
+  [
+    'a gap after the snapshot of a daemon stays a gap',
+    { stamps: [], fulls: [[40, 80, { compactRevision: 30, ...ONE_OFF }]] },
+    { 0: 'TIME_NOT_RESTORABLE' },
   ],
   [
     'a one-off backup does not hide the pause of a daemon',
