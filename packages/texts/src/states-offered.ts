@@ -16,14 +16,14 @@ export function isUnknownState(warning: { id: string } | undefined): boolean {
  * @param facts Those of the error TIME_UNCERTAIN, or of the warnings `timeInPause` and `timeAfterBackups`.
  */
 export function statesOffered({ timeline, before, after }: Readonly<Record<string, unknown>>): OfferedState[] {
-  const state = (revision: unknown, en: string, zh: string): OfferedState => ({
+  const state = (revision: unknown, name: LocalizedText): OfferedState => ({
     timeline: Number(timeline),
     revision: Number(revision),
-    name: { en, zh },
+    name,
   });
-  if (after === undefined) return [state(before, 'the state at the end of the backups', '备份末尾的状态')];
+  if (after === undefined) return [state(before, { en: 'the state at the end of the backups', zh: '备份末尾的状态' })];
   return [
-    state(before, 'the state before the pause', '中断之前的状态'),
-    state(after, 'the state after the pause', '中断之后的状态'),
+    state(before, { en: 'the state before the pause', zh: '中断之前的状态' }),
+    state(after, { en: 'the state after the pause', zh: '中断之后的状态' }),
   ];
 }
