@@ -72,6 +72,8 @@ test('after a restore of the default member, exactly the members before it are k
   const split = { ...facts, ...nextMembership(before, [alone]) };
   expect(membersBeforeSplit(split)).toEqual(voters);
   expect([votersAt(1, split), votersAt(2, split)]).toEqual([voters, [alone]]);
+  const again = { ...facts, ...nextMembership(split, [{ ...alone, id: 10n, peerUrls: ['http://other:2380'] }]) };
+  expect(again.former).toEqual(expect.arrayContaining(voters));
 
   const corrected = { ...facts, ...nextMembership(split, [member(2, { id: 9n })]) };
   const names = membersBeforeSplit({ ...corrected, clusterId: DEFAULT_CLUSTER_ID })?.map(({ name }) => name);
