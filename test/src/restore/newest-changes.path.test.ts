@@ -1,6 +1,6 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushEvents } from '@etcd-ops/bus';
+import { flushEvents, privateStorePath } from '@etcd-ops/bus';
 import { missingServers, skipFor, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { runCliOk, startBackedUpEtcd } from '../fixture/index.ts';
@@ -36,8 +36,12 @@ describe('changes that a daemon has captured and not stored', skipFor(missingSer
       warnings: [],
       notes: expect.arrayContaining([expect.stringContaining(`state directory ${repository.stateDir}`)]),
     });
+    mkdirSync(`${privateStorePath(repository.stateDir)}.set-aside-${Date.now()}-backlog`);
     const ensure = ['ensure', ...repository.flags, '--data-dir', scratch.file('ensured'), '-o', 'json'];
-    expect(JSON.parse((await runCliOk(ensure)).stdout)).toMatchObject({ restored: { revision: waiting } });
+    expect(JSON.parse((await runCliOk(ensure)).stdout)).toMatchObject({
+      restored: { revision: waiting },
+      warnings: [expect.stringContaining('has set aside captured changes')],
+    });
   });
 
   test('are reported while the store refuses them, unless the wanted moment is stored', async () => {

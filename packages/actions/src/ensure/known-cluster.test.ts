@@ -8,10 +8,11 @@ test('the clusters of all timelines are known, and an import without an id is no
   const repository = new TestRepository(scratch.file('backups'));
   writeModelStore(scratch.file('full'), rowsOfHistory([[{ key: 'k' }]]));
   for (const [index, clusterId] of ['1f', '2f', '0'].entries()) {
-    await repository.addFull(scratch.file('full'), { timeline: index + 1, manifest: { clusterId } });
+    await repository.addFull(scratch.file('full'), { timeline: index + 1, manifest: { clusterId, memberId: 'a' } });
   }
   expect(knownClusters(await repository.inventory())).toMatchObject({
     recorded: new Set([0x1fn, 0x2fn]),
+    memberIds: new Set(['a']),
     newest: 0x2fn,
   });
 });
@@ -24,5 +25,5 @@ test.for([
   ['a new cluster beside the receipt of an earlier restore', '8', '1f', 'a', 'other'],
 ] as const)('a cluster id that is in no timeline: %s', ([, clusterId, sourceClusterId, member, expected]) => {
   const known = { recorded: new Set([0x1fn, 0x2fn]), memberIds: new Set(['a']), newest: 0x2fn };
-  expect(whoseData(9n, { clusterId, sourceClusterId, sourceMemberIds: [member] }, known)).toBe(expected);
+  expect(whoseData(9n, { clusterId, sourceClusterId, sourceMemberIds: ['c', member] }, known)).toBe(expected);
 });
