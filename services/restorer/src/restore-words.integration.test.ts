@@ -101,13 +101,14 @@ test('a member restored alone reports the revision that the others need, during 
   subscription.unsubscribe();
   expect(heard.find(({ phase }) => phase === 'full')).toMatchObject({ revision: 2, timeline: 1 });
   expect(first).toMatchObject({ progress: { revision: 2, timeline: 1 }, summary: { revision: 2, timeline: 1 } });
-  expect(readSummary('restore', first.summary).warnings).toEqual([
-    'Every other member must get the same revision: "revision":2,"timeline":1. Use that revision even if there are newer backups when you restore those members.',
+  const { otherMembers, clusterId } = readSummary('restore', first.summary);
+  expect(otherMembers).toEqual([
+    { name: 'm2', command: expect.stringContaining('"revision":2,"timeline":1,"bumpRevision":9999999998') as string },
   ]);
-  // The warning names exactly the fields that the request accepts; with them, there is no warning.
+  // The member joins the same cluster, although a newer backup has arrived.
   await source.etcdctl('put', 'b', 'v');
   await storeFull(fixture, source);
-  expect(await restore('m2', { revision: 2, timeline: 1 })).toMatchObject({ summary: { revision: 2, warnings: [] } });
+  expect(await restore('m2', { revision: 2, timeline: 1 })).toMatchObject({ summary: { revision: 2, clusterId, warnings: [] } });
 });
 
 test('contradictory options are refused at once, by plan and restore alike', async (ctx) => {

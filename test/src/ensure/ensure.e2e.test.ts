@@ -190,10 +190,10 @@ describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
     expect(result.stderr).toContain('the log ends at');
   });
 
-  test('with --safe-bump, watchers of the lost etcd notice the restore, and the next start leaves the restored data unchanged', async (context) => {
+  test('watchers of the lost etcd notice the restore, and the next start leaves the restored data unchanged', async (context) => {
     if (reason !== undefined) return context.skip(reason);
     const dataDir = scratch.file('raised');
-    const result = await ensure(dataDir, '--safe-bump');
+    const result = await ensure(dataDir);
     expect(result.exitCode, result.stderr).toBe(0);
     const { restored } = JSON.parse(result.stdout) as { restored: { revision: number; bumped: { revision: number } } };
     {
@@ -240,7 +240,7 @@ describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
   test('a single member that diverged after a restore is not an old disk, however long its log has grown', async (context) => {
     if (reason !== undefined) return context.skip(reason);
     const dataDir = scratch.file('own-way');
-    const restored = await runCli(['restore', '--data-dir', dataDir, ...flags, '--revision', '3']);
+    const restored = await runCli(['restore', '--data-dir', dataDir, ...flags, '--revision', '3', '--no-bump']);
     expect(restored.exitCode, restored.stderr).toBe(0);
     {
       await using etcd = await startEtcd({ version: version!, members: [{ ...plan, dataDir }], token: TOKEN });

@@ -62,7 +62,7 @@ describe('the six services as processes', skipFor(missingServers()), () => {
     await eventually(() => callApi(bus, 'status', {}, { answer: statusAnswerSchema }));
     const dataDir = scratch.file('restored', 'm1');
     const initialCluster = 'm1=http://127.0.0.1:2380';
-    const request = { cluster: repository.cluster, revision: wanted.revision, dataDir, initialCluster };
+    const request = { cluster: repository.cluster, revision: wanted.revision, bump: false, dataDir, initialCluster };
     const { id } = await callApi(bus, 'restore', request, { answer: restoreAnswerSchema });
     const job = await eventually(async () => {
       const answer = await callApi(bus, 'job', { id }, { answer: jobAnswerSchema });

@@ -110,7 +110,7 @@ describe('our backups in the format of other tools', () => {
       });
       expect(await etcdOps('verify', '--prove', ...at)).toMatchObject({ verdict: 'sound' });
       const [member] = (await planMembers(1, scratch.file(`restored-${layout}`))) as [EtcdMemberPlan];
-      const report = await etcdOps('restore', ...at, ...memberFlags(member));
+      const report = await etcdOps('restore', '--no-bump', ...at, ...memberFlags(member));
       expect(report).toMatchObject({ revision: source.revision, full: { key: keys[0] } });
       expect(await restoredFacts(member)).toMatchObject({
         revision: source.revision,
@@ -146,7 +146,7 @@ describe('our backups in the format of other tools', () => {
     await promisify(execFile)(
       etcdbrctl,
       [
-        ...['restore', '--storage-provider=Local', '--store-container=container', '--store-prefix=etcd.main'],
+        ...['restore', '--no-bump', '--storage-provider=Local', '--store-container=container', '--store-prefix=etcd.main'],
         ...memberFlags(member),
       ],
       { env: { ...process.env, HOME: scratch.path }, cwd: scratch.path, maxBuffer: 64 * 1024 * 1024 },
@@ -167,7 +167,7 @@ describe('our backups in the format of other tools', () => {
     expect((await runCli(['import', ...from, ...into])).exitCode).toBe(3);
     expect(await etcdOps('verify', '--prove', ...into)).toMatchObject({ verdict: 'sound' });
     const [member] = (await planMembers(1, scratch.file('restored-import'))) as [EtcdMemberPlan];
-    await etcdOps('restore', ...into, ...memberFlags(member));
+    await etcdOps('restore', '--no-bump', ...into, ...memberFlags(member));
     expect(await restoredFacts(member)).toMatchObject({ revision: source.revision, hash: source.hash });
   });
 
@@ -224,7 +224,7 @@ test("etcdbrctl's backup of a running etcd is restored: every row, lease and Has
   const at = ['--bucket', dirname(dirname(v2)), '--cluster-name', 'etcd.main'];
   expect(await etcdOps('list', ...at)).toMatchObject({ layout: 'gardener' });
   const [member] = (await planMembers(1, scratch.file('restored'))) as [EtcdMemberPlan];
-  expect(await etcdOps('restore', ...at, ...memberFlags(member))).toMatchObject({ revision: head });
+  expect(await etcdOps('restore', '--no-bump', ...at, ...memberFlags(member))).toMatchObject({ revision: head });
   const restored = await restoredFacts(member);
   expect(restored.revision).toBe(head);
   // Leases may have expired at the source since then, so its state at that revision is queried.

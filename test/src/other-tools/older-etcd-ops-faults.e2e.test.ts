@@ -82,7 +82,7 @@ describe('the ten faults of the Go etcd-ops', skipFor(reason), () => {
 
   async function restored(flags: string[], ...more: string[]): Promise<{ result: CliResult; db: string }> {
     const dataDir = scratch.file(`restored-${copies++}`);
-    const result = await runCli(['restore', ...flags, '--data-dir', dataDir, '-o', 'json', ...more]);
+    const result = await runCli(['restore', '--no-bump', ...flags, '--data-dir', dataDir, '-o', 'json', ...more]);
     return { result, db: join(dataDir, 'member', 'snap', 'db') };
   }
 

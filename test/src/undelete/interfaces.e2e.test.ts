@@ -373,7 +373,7 @@ describe('undelete through the command, NATS and HTTP', skipFor(reason), () => {
     await using alone = await startEtcd({ dataDir, name: 'default' });
     using restored = new EtcdKeys({ endpoints: alone.endpoints });
     expect(await valuesOf('', restored)).toEqual({ '/solo/a': 'old', '/solo/b': 'old' });
-    expect((await restored.readTogether([])).revision).toBe(revision);
+    expect((await restored.readTogether([])).revision).toBeGreaterThan(1e10);
   });
 
   describe('rollback', () => {
