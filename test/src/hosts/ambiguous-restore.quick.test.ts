@@ -52,6 +52,18 @@ test('on a member, a restore without member flags is refused with three commands
   expect(await on('member', member!)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('member m2') });
 });
 
+test("a snapshot file of several members is refused in a member's own directory, and nowhere else", async () => {
+  const peers = MEMBERS.map(({ name, peerUrls }) => `${name}=${peerUrls[0]}`).join(',');
+  await on('workstation', `restore --name m3 --initial-cluster ${peers} --data-dir own.old`);
+  const restore = (dataDir: string) =>
+    on('workstation', `restore --from-file own.old/member/snap/db --skip-hash-check --data-dir ${dataDir}`);
+  const refused = await restore('own');
+  expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('recover cluster') });
+  const member = /`etcd-ops (restore .*?--name m3 .*?)`/.exec(refused.stderr)![1]!;
+  expect(await on('workstation', member)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('member m3') });
+  expect(await restore('elsewhere')).toMatchObject({ exitCode: 0 });
+});
+
 test.each([
   ['member', '--data-dir a --plan'],
   ['member', '--data-dir b --all-members'],

@@ -38,7 +38,7 @@ import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
 import { planBump, type BumpInput, type RevisionBump } from './revision-bump.ts';
 import type { EngineJob, RunOptions } from './run-engine.ts';
-import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
+import { fileAsRepository, membersOfFile, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
 /** The snapshot and deltas that a restore will read, from an etcd-ops repository, another tool's backups (`foreign`) or a file. */
 interface RestoreSource extends EngineJob, Pick<BumpInput, 'captured'>, AsyncDisposable {
@@ -50,8 +50,8 @@ interface RestoreSource extends EngineJob, Pick<BumpInput, 'captured'>, AsyncDis
   freshness?: BackupFreshness;
   /** The voting members as last recorded for the restored timeline or, if none are recorded, the cluster's current voting members. */
   recordedMembers?: RecordedMember[] | undefined;
-  /** The members that the cluster had before a restore without member flags replaced it by a single member. */
-  splitMembers?: RecordedMember[] | undefined;
+  /** The members that a snapshot file lists, or that the cluster had before a restore replaced it by a single default member. */
+  formerMembers?: RecordedMember[] | undefined;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
   /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
@@ -149,7 +149,7 @@ async function planFromRepository(
     origin: originOf(plan, writers),
     freshness: { ...measureFreshness(backups, plan, writerRecords), ...(copiedAt !== undefined && { copiedAt }) },
     recordedMembers: recorded && votersAt(plan.timeline, recorded),
-    splitMembers: recorded && membersBeforeSplit(recorded),
+    formerMembers: recorded && membersBeforeSplit(recorded),
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),
@@ -247,6 +247,7 @@ async function planFromFile(
   return {
     plan,
     beforeDelete,
+    formerMembers: membersOfFile(path),
     ...(settings && { readSettings: () => Promise.resolve(settings) }),
     forecast: (options) => forecastDatabase({ ...options, store, plan, verify: false }),
     objects: { store },

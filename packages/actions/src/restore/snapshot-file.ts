@@ -1,7 +1,10 @@
 import { createReadStream, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
+  BoltFile,
+  readStoredMembers,
   readStoreInfoAt,
+  type RecordedMember,
   type DeltaEntry,
   type Inventory,
   EtcdOpsError,
@@ -105,6 +108,14 @@ export async function planSnapshotFile(
     warnings: [...unchecked, ...(log?.notes ?? [])],
   };
   return { store: fileStore({ path, key: full.key }, log), plan, target: targetOfStore(info) };
+}
+
+/** Returns the members that a file lists, without those that were never started and therefore have no name. */
+export function membersOfFile(path: string): RecordedMember[] {
+  using file = BoltFile.open(path);
+  return readStoredMembers(file)
+    .filter(({ id, name }) => name !== '' && /^[\da-f]+$/.test(id))
+    .map(({ id, name, peerUrls }) => ({ id: BigInt(`0x${id}`), name, peerUrls, clientUrls: [], isLearner: false }));
 }
 
 /** Presents a file as a repository with one full snapshot. Writes that are only in the WAL next to the file appear as deltas. */

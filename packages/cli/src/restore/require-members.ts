@@ -11,7 +11,7 @@ export async function requireMembers(
   options: RestoreOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const members = [planned.recordedMembers, planned.splitMembers].find((list = []) => list.length > 1);
+  const members = [planned.recordedMembers, planned.formerMembers].find((list = []) => list.length > 1);
   if (members === undefined || options.givenCluster !== undefined || options.allMembers || options.plan) return;
   await (await import('./ambiguous-restore.ts')).refuseAmbiguous(members, planned, options, signal);
 }
