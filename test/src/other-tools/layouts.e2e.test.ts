@@ -146,7 +146,13 @@ describe('our backups in the format of other tools', () => {
     await promisify(execFile)(
       etcdbrctl,
       [
-        ...['restore', '--no-bump', '--storage-provider=Local', '--store-container=container', '--store-prefix=etcd.main'],
+        ...[
+          'restore',
+          '--no-bump',
+          '--storage-provider=Local',
+          '--store-container=container',
+          '--store-prefix=etcd.main',
+        ],
         ...memberFlags(member),
       ],
       { env: { ...process.env, HOME: scratch.path }, cwd: scratch.path, maxBuffer: 64 * 1024 * 1024 },

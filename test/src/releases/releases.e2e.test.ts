@@ -42,7 +42,15 @@ describe.for(archives)('what the release of %s left', skipFor(missingServers()),
     const { cluster, initialCluster, token, last } = recorded;
     const dataDir = scratch.file('data');
     const identity = ['--name=m1', `--initial-cluster=${initialCluster}`, `--initial-cluster-token=${token}`];
-    await runCliOk(['restore', '--no-bump', '--from-file', scratch.file('last.db'), '--data-dir', dataDir, ...identity]);
+    await runCliOk([
+      'restore',
+      '--no-bump',
+      '--from-file',
+      scratch.file('last.db'),
+      '--data-dir',
+      dataDir,
+      ...identity,
+    ]);
     await using etcd = await startEtcd({ version: version!, dataDir });
     // After this compaction, only the release's NATS data has the revisions that are in no delta.
     await new Keys(etcd).compact(last.revision);

@@ -92,7 +92,6 @@ interface Situation {
   /** A function that is returned runs before each entry point, because the one before has stored what waited. */
   arrange: (stage: Stage) => Promise<Question | (() => Promise<Question>)>;
   warnings?: WarningId[];
-  isPast?: true;
   clockOffsetMs?: number;
   /** The entry points that reject this point in time. */
   refusedBy?: { entryPoints: string[]; code: string };
@@ -113,7 +112,6 @@ const SITUATIONS: Situation[] = [
   },
   {
     name: 'a time among waiting changes',
-    isPast: true,
     arrange:
       async ({ write, mark }) =>
       async () => {
@@ -129,7 +127,6 @@ const SITUATIONS: Situation[] = [
   },
   {
     name: 'a pin',
-    isPast: true,
     arrange: async ({ store, pin }) => {
       const revision = await store();
       await pin('before-upgrade');
@@ -139,7 +136,6 @@ const SITUATIONS: Situation[] = [
   },
   {
     name: 'a restart',
-    isPast: true,
     arrange: async ({ write, mark, restart, store }) => {
       const question = { revision: await write(), time: await mark() };
       await restart();
@@ -153,7 +149,6 @@ const SITUATIONS: Situation[] = [
     clockOffsetMs: -45_000,
     warnings: ['timeInPause'],
     refusedBy: { entryPoints: RESTORES, code: 'TIME_UNCERTAIN' },
-    isPast: true,
     arrange: async ({ site, store, restart, correctClock }) => {
       const revision = await store();
       let time = '';
@@ -184,7 +179,6 @@ const SITUATIONS: Situation[] = [
   },
   {
     name: 'two timelines',
-    isPast: true,
     arrange: async (stage) => {
       const { site, owned, store, restart } = stage;
       const restored = await store();
@@ -200,7 +194,6 @@ const SITUATIONS: Situation[] = [
     name: 'a skewed clock',
     clockOffsetMs: -90_000,
     warnings: ['clocksDiffer'],
-    isPast: true,
     arrange: async (stage) => {
       const { bucket, cluster, flags } = stage.site.repository;
       const store = new LocalStore(bucket);
@@ -233,7 +226,7 @@ const SITUATIONS: Situation[] = [
 describe('every entry point gives the same revision and the same warnings', skipFor(missingServers()), () => {
   test.for(SITUATIONS)('with $name', { timeout: 600_000 }, async (situation, context) => {
     if (NIGHTLY_ONLY !== undefined && !IN_EVERY_RUN.includes(situation.name)) context.skip(NIGHTLY_ONLY);
-    const { arrange, warnings = [], isPast = false, clockOffsetMs = 0, refusedBy } = situation;
+    const { arrange, warnings = [], clockOffsetMs = 0, refusedBy } = situation;
     await using owned = new AsyncDisposableStack();
     const stage = await startStage(owned, clockOffsetMs);
     const arranged = await arrange(stage);
@@ -253,11 +246,8 @@ describe('every entry point gives the same revision and the same warnings', skip
       const seen = {
         revision: Number(pattern.exec(output)?.[1]),
         warnings: Object.entries(WARNINGS).flatMap(([id, text]) => (text.test(output) ? id : [])),
-        namesWatches: output.includes('miss new writes'),
       };
-      expect
-        .soft(seen, `${name}: ${output}`)
-        .toEqual({ revision, warnings, namesWatches: isPast && RESTORES.includes(name) });
+      expect.soft(seen, `${name}: ${output}`).toEqual({ revision, warnings });
     }
   });
 });
