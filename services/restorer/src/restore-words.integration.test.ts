@@ -108,7 +108,9 @@ test('a member restored alone reports the revision that the others need, during 
   // The member joins the same cluster, although a newer backup has arrived.
   await source.etcdctl('put', 'b', 'v');
   await storeFull(fixture, source);
-  expect(await restore('m2', { revision: 2, timeline: 1 })).toMatchObject({ summary: { revision: 2, clusterId, warnings: [] } });
+  expect(await restore('m2', { revision: 2, timeline: 1 })).toMatchObject({
+    summary: { revision: 2, clusterId, warnings: [] },
+  });
 });
 
 test('contradictory options are refused at once, by plan and restore alike', async (ctx) => {

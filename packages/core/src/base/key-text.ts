@@ -15,7 +15,7 @@ function isPlain(bytes: Uint8Array): boolean {
 }
 
 /** Converts bytes to a string with one character per byte, so that they can be used as the key of a Map. */
-export function latin1(bytes: Uint8Array): string {
+export function latin1(bytes: Uint8Array = Buffer.alloc(0)): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   return buffer.toString('latin1');
 }

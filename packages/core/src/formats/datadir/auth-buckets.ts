@@ -1,9 +1,10 @@
 // Reads and writes the entries of the buckets `authUsers` and `authRoles`. Source: etcd api/authpb/auth.proto.
-import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
-import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
-import { ProtoScanner } from '../../formats/mvcc/key-value.ts';
-import { bytesOf, latin1, numbersOf } from './raft-request.ts';
+import type { BoltFile } from '../bolt/bolt-file.ts';
+import { ProtoWriter } from './proto-writer.ts';
+import type { BucketEntry } from './store-buckets.ts';
+import { ProtoScanner } from '../mvcc/key-value.ts';
+import { bytesOf, numbersOf } from '../mvcc/proto-fields.ts';
+import { latin1 } from '../../base/key-text.ts';
 
 /** The name of etcd's administrator, and of the role that may do everything. */
 export const ROOT = 'root';

@@ -2,7 +2,6 @@ import type { BoltFile } from '../bolt/bolt-file.ts';
 import type { BoltWriter } from '../bolt/bolt-writer.ts';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from '../bolt/format.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { BucketEntry } from '../datadir/store-buckets.ts';
 import { ROW_BUCKET } from './store-info.ts';
 import { encodeRevisionKey, type Revision } from '../rows/revision.ts';
 import type { PhaseProgress } from '../../file-io/phase-progress.ts';
@@ -28,7 +27,7 @@ export async function copyOtherBuckets(
   writer: BoltWriter,
   compactRevision: Revision | undefined,
   progress: PhaseProgress,
-  replaced: Readonly<Record<string, readonly BucketEntry[]>> = {},
+  replaced: Readonly<Record<string, readonly { key: Uint8Array; value: Uint8Array }[]>> = {},
 ): Promise<void> {
   for (const name of source.bucketNames()) {
     if (name === ROW_BUCKET) continue;

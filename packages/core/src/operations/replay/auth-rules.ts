@@ -1,7 +1,7 @@
-import type { Permission } from './auth-buckets.ts';
+import type { Permission } from '../../formats/datadir/auth-buckets.ts';
 import type { AuthStore } from './auth-store.ts';
 import type { Reasons } from './doubts.ts';
-import { covers, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
+import { covers, mergeSpans, spanOf, type KeySpan } from '../../formats/mvcc/key-span.ts';
 import type { Caller } from './raft-request.ts';
 
 type Right = 'read' | 'write';

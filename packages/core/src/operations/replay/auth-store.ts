@@ -12,9 +12,10 @@ import {
   ROOT,
   type Permission,
   type StoredUser,
-} from './auth-buckets.ts';
+} from '../../formats/datadir/auth-buckets.ts';
 import type { Reasons } from './doubts.ts';
-import { bytesOf, latin1 } from './raft-request.ts';
+import { bytesOf } from '../../formats/mvcc/proto-fields.ts';
+import { latin1 } from '../../base/key-text.ts';
 
 interface User {
   /** The password. etcd 3.4 writes it to the raft log in plain text, and hashes it when it applies the request. */

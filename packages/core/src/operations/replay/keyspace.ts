@@ -9,7 +9,7 @@ import { decodeRevisionKey, encodeRevisionKey } from '../../formats/rows/revisio
 import { isTombstoneRow } from '../../formats/mvcc/row-key.ts';
 import { hashUserKey, leaseOfRow } from '../../formats/mvcc/row-value.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
-import type { KeySpan } from './key-span.ts';
+import type { KeySpan } from '../../formats/mvcc/key-span.ts';
 import type { WantedKeys } from './wanted-keys.ts';
 
 /** The newest state of an existing key. */

@@ -5,8 +5,9 @@ import { readStoreInfo, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import { decodeRevisionKey, encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
 import { AuthRules } from './auth-rules.ts';
 import { AuthStore } from './auth-store.ts';
-import { covers, spanOf } from './key-span.ts';
-import { decodeRaftRequest, latin1, type RaftRequest, type RequestOp } from './raft-request.ts';
+import { covers, spanOf } from '../../formats/mvcc/key-span.ts';
+import { latin1 } from '../../base/key-text.ts';
+import { decodeRaftRequest, type RaftRequest, type RequestOp } from './raft-request.ts';
 
 /**
  * The result of comparing a database with a raft log:

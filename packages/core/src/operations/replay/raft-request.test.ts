@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
-import { covers, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
+import { covers, mergeSpans, spanOf, type KeySpan } from '../../formats/mvcc/key-span.ts';
 import { decodeRaftRequest } from './raft-request.ts';
 
 const seed = 20_261_220;

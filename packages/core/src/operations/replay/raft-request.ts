@@ -1,4 +1,6 @@
+import { latin1 } from '../../base/key-text.ts';
 import { ProtoScanner } from '../../formats/mvcc/key-value.ts';
+import { bytesOf, numbersOf } from '../../formats/mvcc/proto-fields.ts';
 
 /** The sender of a request, from the entry's header. etcd checks permissions when it applies an entry, not when the entry is proposed. */
 export interface Caller {
@@ -196,32 +198,6 @@ function decodeAlarm(bytes: Uint8Array): { kind: 'alarm'; action: number; member
     memberId: numbers[2] ?? 0n,
     alarm: Number(numbers[3] ?? 0n),
   };
-}
-
-/** The varint fields of a message by field number; the last one wins if a number occurs more than once. */
-export function numbersOf(bytes: Uint8Array): Record<number, bigint> {
-  const numbers: Record<number, bigint> = {};
-  const scanner = new ProtoScanner(bytes);
-  while (scanner.nextField()) {
-    if (scanner.tag % 8 === 0) numbers[scanner.tag / 8] = scanner.takeBigInt();
-    else scanner.skip();
-  }
-  return numbers;
-}
-
-/** The length-delimited fields of a message by field number. */
-export function bytesOf(bytes: Uint8Array): Record<number, Uint8Array> {
-  const blobs: Record<number, Uint8Array> = {};
-  const scanner = new ProtoScanner(bytes);
-  while (scanner.nextField()) {
-    if (scanner.tag % 8 === 2) blobs[(scanner.tag - 2) / 8] = scanner.takeBytes();
-    else scanner.skip();
-  }
-  return blobs;
-}
-
-export function latin1(bytes: Uint8Array = EMPTY): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 
 /** Interprets a varint as an int64. A missing field is 0. */

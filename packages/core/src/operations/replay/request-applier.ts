@@ -6,7 +6,7 @@ import { Alarms, CORRUPT, NO_SPACE } from './alarms.ts';
 import { AuthRules } from './auth-rules.ts';
 import type { AuthStore } from './auth-store.ts';
 import { addDoubts, type Doubts, type Reasons } from './doubts.ts';
-import { spanOf } from './key-span.ts';
+import { spanOf } from '../../formats/mvcc/key-span.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Caller, Compare, DeleteOp, PutOp, RaftRequest, RangeOp, RequestOp, TxnOp } from './raft-request.ts';
 import { txnChecksOf, type TxnChecks } from './txn-checks.ts';

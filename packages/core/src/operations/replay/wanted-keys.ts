@@ -1,5 +1,5 @@
 import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
-import { lastAtOrBelow, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
+import { lastAtOrBelow, mergeSpans, spanOf, type KeySpan } from '../../formats/mvcc/key-span.ts';
 import type { RaftRequest, RequestOp } from './raft-request.ts';
 
 /** Collects the keys that the requests of a raft log refer to, so that a replay loads only those keys from the database, in one pass. */

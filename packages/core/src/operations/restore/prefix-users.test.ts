@@ -2,7 +2,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
-import { encodeRole, encodeUser } from '../replay/auth-buckets.ts';
+import { encodeRole, encodeUser } from '../../formats/datadir/auth-buckets.ts';
 import { usersOfPrefixes, type PrefixUsers } from './prefix-users.ts';
 
 /** A range is written as `key-end`, and a single key as `key`. */

@@ -2,8 +2,15 @@ import { keyText, latin1 } from '../../base/key-text.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
 import { LOCKED_HASH } from '../../formats/datadir/user-passwords.ts';
-import { encodeRole, encodeUser, readRoles, readUsers, ROOT, type Permission } from '../replay/auth-buckets.ts';
-import { covers, mergeSpans, spanOf, type KeySpan } from '../replay/key-span.ts';
+import {
+  encodeRole,
+  encodeUser,
+  readRoles,
+  readUsers,
+  ROOT,
+  type Permission,
+} from '../../formats/datadir/auth-buckets.ts';
+import { covers, mergeSpans, spanOf, type KeySpan } from '../../formats/mvcc/key-span.ts';
 
 export interface PrefixUsers {
   buckets: Record<'authUsers' | 'authRoles', BucketEntry[]>;
