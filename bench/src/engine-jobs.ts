@@ -145,8 +145,9 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
           ],
           prepare: async () => {
             await mkdir(spool, { recursive: true });
-            if (!existsSync(proof))
+            if (!existsSync(proof)) {
               await timedRun([...restoreCommand(data, tools, proof), '--no-bump', '--keep-history=all']);
+            }
           },
         },
       ],

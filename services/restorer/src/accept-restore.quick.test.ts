@@ -122,7 +122,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
       state: 'failed',
       error: { code: 'USAGE', remedy: expect.stringContaining('nats req etcdops.restore') },
     });
-    const first = readSummary('restore', (await send({ ...fields, wait: true })).summary!);
+    const first = readSummary('restore', (await send({ ...fields, wait: true })).summary);
     expect(first).toMatchObject({ bumped: { revision: 1e10 }, otherMembers: [{ name: 'm2' }, { name: 'm3' }] });
     const printed = JSON.parse(first.otherMembers![0]!.command.split("'")[1]!) as object;
     expect((await send({ ...printed, wait: true })).summary).toMatchObject({

@@ -119,7 +119,8 @@ function keptLoginFlags(
   { onlyPrefix, passwordHashes = {} }: RestoreTask,
   { auth, maintenanceAuth: user = auth }: ClusterSpec,
 ): string[] {
-  if (onlyPrefix === undefined || user?.passwordFile === undefined || Object.hasOwn(passwordHashes, user.username))
+  if (onlyPrefix === undefined || user?.passwordFile === undefined || Object.hasOwn(passwordHashes, user.username)) {
     return [];
+  }
   return restoreFlagWords({ keepPassword: [`${user.username}=${user.passwordFile}`] });
 }

@@ -112,7 +112,17 @@ describe('backups under two keys, in several codecs', skipFor(missingServers()),
 
   test('with all old and new keys, the newest state and an old one are restored', async () => {
     const newest = scratch.file('newest');
-    await ok(['restore', ...where(), '--data-dir', newest, '--identity-file', oldKey, '--identity-file', newKey]);
+    await ok([
+      'restore',
+      '--no-bump',
+      ...where(),
+      '--data-dir',
+      newest,
+      '--identity-file',
+      oldKey,
+      '--identity-file',
+      newKey,
+    ]);
     expect(await restoredHash(newest)).toBe(witness.hash);
     const [first] = await fulls();
     const old = scratch.file('old');
@@ -129,7 +139,7 @@ describe('backups under two keys, in several codecs', skipFor(missingServers()),
     writeFileSync(program, `#!/bin/sh\necho >> "$1"\ncat "$2" | base64\n`, { mode: 0o700 });
     const restored = scratch.file('by-command');
     const keys = ['--identity-command', `'${program}' ${calls} ${newKey}`, '--identity-file', oldKey];
-    await ok(['restore', ...where(), '--data-dir', restored, ...keys]);
+    await ok(['restore', '--no-bump', ...where(), '--data-dir', restored, ...keys]);
     expect(await restoredHash(restored)).toBe(witness.hash);
     expect(readFileSync(calls, 'utf8')).toBe('\n');
 

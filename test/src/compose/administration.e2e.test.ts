@@ -177,7 +177,7 @@ async function addMachine(first: Machine, second: Machine, { address }: OutsideS
 async function restoreCluster(rebuilt: Machine, outside: OutsideServers, time: string): Promise<void> {
   await outside.removeEtcd();
   await using operator = await rebuilt.connect();
-  const request = { cluster: 'prod', time, allMembers: true, safeBump: true, wait: true };
+  const request = { cluster: 'prod', time, allMembers: true, wait: true };
   const reply = await callApi(operator, 'restore', request, { answer: restoreAnswerSchema, timeoutMs: WAIT.timeoutMs });
   expect(reply, JSON.stringify(reply)).toMatchObject({ state: 'done' });
   const found = await rebuilt.exec('restorer', 'find', '/restored', '-name', 'member', '-printf', '%h\n');

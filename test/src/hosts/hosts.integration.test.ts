@@ -59,7 +59,7 @@ describe(
       expect(await cluster.values()).toEqual(['last', 'last']);
     });
 
-    test('lets the user choose once the cluster has run on, and raises the revision when it undoes Kubernetes', async () => {
+    test('lets the user choose once the cluster has run on, and raises the revision when it undoes a recovery', async () => {
       await using cluster = await startFolderCluster(1);
       const { keys } = cluster.hosts[0]!;
       await expect(cluster.recover('cluster', { cutAt: 'compare' })).rejects.toThrow('interrupted');

@@ -227,7 +227,7 @@ function defineTests(release: string): void {
     expect(report).toMatchObject({ revision: made.newest.revision, leases: { kept: 0, fromDeltas: 0, dropped: 1 } });
     const { revision, highestCaptured, explanation } = report['safeBump'] as Record<string, number | string>;
     expect(highestCaptured).toBe(made.newest.revision);
-    expect(explanation).toContain(`no watching client can have passed revision ${revision}`);
+    expect(explanation).toContain(`, to ${revision}`);
     using file = BoltFile.open(db);
     expect(readLeases(file).size).toBe(0);
     expect(readStoreInfo(file)).toMatchObject({ revision, scheduledCompact: revision });
@@ -241,7 +241,7 @@ function defineTests(release: string): void {
       '--safe-bump',
       '--verbose',
     ]);
-    expect(table.stdout).toMatch(/reason +The highest revision in the backups is \d+/);
+    expect(table.stdout).toMatch(/reason +The highest known revision is \d+/);
   });
 }
 

@@ -178,7 +178,16 @@ describe(
       const last = await keys.moment();
       await etcd.members[0]!.kill();
 
-      await run('restore', '--data-dir', 'restored', '--name', 'm1', '--initial-cluster', 'm1=http://127.0.0.1:2380');
+      await run(
+        'restore',
+        '--no-bump',
+        '--data-dir',
+        'restored',
+        '--name',
+        'm1',
+        '--initial-cluster',
+        'm1=http://127.0.0.1:2380',
+      );
       await using restored = await startEtcd({ dataDir: fileOf('restored') });
       expect(await new Keys(restored).moment()).toEqual(last);
 

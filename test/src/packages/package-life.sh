@@ -109,7 +109,7 @@ etcd-ops undelete first --yes >&2
 echo "undeleted without flags: $(ETCDCTL_API=3 etcdctl get first --print-value-only)"
 echo "waited: $(etcd-ops get waiting --revision 3 | grep -o only-in-nats)"
 stop
-etcd-ops restore --bucket /var/lib/etcd-ops/backups --data-dir /tmp/restored >&2
+etcd-ops restore --no-bump --bucket /var/lib/etcd-ops/backups --data-dir /tmp/restored >&2
 echo "restored: $(grep -a -o -E 'first|second' /tmp/restored/member/snap/db | sort -u | tr '\n' ' ')"
 
 # As with kubeadm, the only etcd program is that of the running member.

@@ -43,15 +43,15 @@ const recoverQuorum: Repair = async ({ etcd, repository, scratch }) => {
 
 const byEtcdutl: Repair = async (cluster) => {
   const file = cluster.scratch.file('snapshot.db');
-  await runCliOk(['restore', ...cluster.repository.flags, '--to-file', file]);
+  await runCliOk(['restore', ...cluster.repository.flags, '--no-bump', '--to-file', file]);
   await runEtcdutl({ version: cluster.etcd.version }, 'snapshot', 'restore', file, ...memberFlags(cluster, 'by-hand'));
 };
 
 /** Each step repairs what the one before left, so the last reads lead through all of them. */
 const REPAIRS: [name: string, repair: Repair][] = [
-  ['restore --safe-bump', restore(['--safe-bump'])],
+  ['restore', restore([])],
   ['recover quorum', recoverQuorum],
-  ['restore into a new cluster', restore([], 'another')],
+  ['restore into a new cluster', restore(['--no-bump'], 'another')],
   ['a restore by etcdutl', byEtcdutl],
 ];
 

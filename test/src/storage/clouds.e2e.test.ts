@@ -70,7 +70,7 @@ for (const { name, scheme, missing, start } of CLOUDS) {
       expect(stopped.exitCode, stopped.stderr).toBe(0);
 
       const expectExact = async (where: string[], dataDir: string): Promise<void> => {
-        await succeeds('restore', ...where, '--data-dir', dataDir);
+        await succeeds('restore', '--no-bump', ...where, '--data-dir', dataDir);
         await using restored = await startEtcd({ dataDir, name: 'default' });
         expect(await new Keys(restored).hashKV()).toEqual(await keys.hashKV());
       };

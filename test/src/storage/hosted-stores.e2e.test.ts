@@ -60,7 +60,7 @@ for (const { name, buckets } of STORES) {
         const stopped = await daemon.stop();
         expect(stopped.exitCode, stopped.stderr).toBe(0);
 
-        await runCliOk(['restore', ...storeFlags, '--data-dir', dataDir]);
+        await runCliOk(['restore', '--no-bump', ...storeFlags, '--data-dir', dataDir]);
         await using restored = await startEtcd({ dataDir, name: 'default' });
         expect(await new Keys(restored).hashKV()).toEqual(await keys.hashKV());
       });

@@ -174,7 +174,15 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   });
 
   test("the restore as of that moment has etcd's HashKV, with the manual's read-only permissions", async () => {
-    const restore = ['restore', '--store-as-of', asOf, '--data-dir', scratch.file('restored'), ...storeFlags(reader)];
+    const restore = [
+      'restore',
+      '--no-bump',
+      '--store-as-of',
+      asOf,
+      '--data-dir',
+      scratch.file('restored'),
+      ...storeFlags(reader),
+    ];
     const { exitCode, stderr } = await runCli(restore);
     expect(exitCode, stderr).toBe(0);
     await using restored = await startEtcd({ dataDir: scratch.file('restored') });

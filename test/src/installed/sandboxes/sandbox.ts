@@ -22,5 +22,5 @@ export interface Sandbox {
 /** Returns the arguments of a restore that `startEtcd` can boot. */
 export function restoreArguments(store: StoreSpec, dataDir: string): string[] {
   const member = ['--name=m1', '--initial-cluster=m1=http://127.0.0.1:2380'];
-  return ['restore', ...storeFlags(store), `--data-dir=${dataDir}`, ...member];
+  return ['restore', '--no-bump', ...storeFlags(store), `--data-dir=${dataDir}`, ...member];
 }

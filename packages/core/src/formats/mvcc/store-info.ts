@@ -143,7 +143,7 @@ function readAlarms(file: BoltFile): StoredAlarm[] {
 }
 
 /** The key of an alarm is etcdserverpb.AlarmMember {1: member id, 2: alarm}. Source: etcd server/etcdserver/api/v3alarm. */
-export function decodeAlarm(key: Buffer): StoredAlarm {
+function decodeAlarm(key: Buffer): StoredAlarm {
   const alarm: StoredAlarm = { memberId: 0n, alarm: 'NONE' };
   const scanner = new ProtoScanner(key);
   while (scanner.nextField()) {

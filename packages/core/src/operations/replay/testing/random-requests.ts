@@ -11,7 +11,7 @@ import { readLeases } from '../../../formats/mvcc/leases.ts';
 import { readStoreInfo } from '../../../formats/mvcc/store-info.ts';
 import { Randomness } from '../../../formats/mvcc/testing/randomness.ts';
 import { AuthStore } from '../auth-store.ts';
-import { latin1 } from '../raft-request.ts';
+import { latin1 } from '../../../base/key-text.ts';
 import { createEmptyStore, replayInto } from '../replay-into.ts';
 
 type Request = [path: string, body: object];

@@ -98,7 +98,7 @@ export function targetBytes(clusterBytes: number): number {
 }
 
 /** Returns how many bytes of the quota a restored database may take. */
-export function usableQuota({ quotaBytes = Infinity }: Quota): number {
+function usableQuota({ quotaBytes = Infinity }: Quota): number {
   return quotaBytes * QUOTA_SHARE;
 }
 
