@@ -82,7 +82,7 @@ async function liveThrough(project: ComposeProject, { observed, withS3 }: Extras
   const revision = await bothAreStored(project, 'k4');
 
   // Runs a restore, and checks it with etcd's own hash of the running cluster.
-  await restoredMeanwhile(project, { cluster: 'lone', revision, dataDir: '/restored/lone' });
+  await restoredMeanwhile(project, { cluster: 'lone', revision, bump: false, dataDir: '/restored/lone' });
   const live = await hashOfLive(project, 'etcd-lone', revision);
   const rebuilt = await project.exec('restorer', 'etcd-ops', 'hash', '/restored/lone', '-o', 'json');
   expect(JSON.parse(rebuilt)).toMatchObject({ hash: live.hash, revision });

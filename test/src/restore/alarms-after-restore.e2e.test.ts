@@ -94,9 +94,11 @@ describe('the alarms after a restore', { ...skipFor(missingServers()), timeout: 
       ] as const) {
         await keys.put('/last', token);
         await cluster.store();
-        await replaceData(cluster, () => restoreInto(cluster, token, ['--from-file', scratch.file('empty.db')]));
+        await replaceData(cluster, () =>
+          restoreInto(cluster, token, ['--no-bump', '--from-file', scratch.file('empty.db')]),
+        );
         await expectAlarms(cluster, ['keys-lost'], ['cluster', 'keys']);
-        const lost = [...repository.flags, ...opening, `--timeline=${timeline}`, '--safe-bump'];
+        const lost = [...repository.flags, ...opening, `--timeline=${timeline}`];
         await replaceData(cluster, () => restoreInto(cluster, token, lost));
         expect([await keys.get('/last'), (await repository.fulls()).at(-1)?.timeline]).toEqual([token, timeline + 1]);
         await expectAlarms(cluster, []);
@@ -112,7 +114,7 @@ describe('the alarms after a restore', { ...skipFor(missingServers()), timeout: 
     const source = new Repository(scratch.file('production'));
     await putOrders(new Keys(production), 'production', 30);
     await source.backUp(production);
-    await replaceData(cluster, () => restoreInto(cluster, etcd.token, [...source.flags, '--safe-bump']));
+    await replaceData(cluster, () => restoreInto(cluster, etcd.token, [...source.flags]));
     await expectAlarms(cluster, []);
 
     await using other = await startEtcd();
@@ -132,9 +134,7 @@ describe('the alarms after a restore', { ...skipFor(missingServers()), timeout: 
     await keys.deletePrefix('/orders/');
     await cluster.store();
     await expectAlarms(cluster, ['deletion']);
-    await replaceData(cluster, () =>
-      restoreInto(cluster, etcd.token, [...repository.flags, `--revision=${whole}`, '--safe-bump']),
-    );
+    await replaceData(cluster, () => restoreInto(cluster, etcd.token, [...repository.flags, `--revision=${whole}`]));
     await expectAlarms(cluster, []);
     expect(await repository.json(['list'])).toMatchObject({ gaps: [] });
 

@@ -78,7 +78,11 @@ describe.for(etcdReleases('3.4', '3.5', '3.7'))('three members for etcd %s', (re
     const dataDir = ['--data-dir', scratch.file('data', '{name}.etcd')];
     const restored = await runCli(['restore', ...repository, ...members, ...files, ...dataDir, '-o', 'json']);
     expect(restored.exitCode, restored.stderr).toBe(0);
-    const report = JSON.parse(restored.stdout) as { revision: number; deltas: number; startFiles: StartFile[] };
+    const report = JSON.parse(restored.stdout) as {
+      bumped: { revision: number };
+      deltas: number;
+      startFiles: StartFile[];
+    };
     expect(report).toMatchObject({ revision: before.revision, members: NAMES.map((name) => ({ name })) });
     expect(report.deltas).toBeGreaterThan(0);
 
@@ -92,7 +96,7 @@ describe.for(etcdReleases('3.4', '3.5', '3.7'))('three members for etcd %s', (re
       await untilServing(endpoints);
       await runEtcdctl({ version, endpoints }, 'put', 'alive', 'yes');
       const facts = await Promise.all(endpoints.map((endpoint) => factsOf({ version, endpoints }, endpoint)));
-      for (const { revision } of facts) expect(revision).toBe(before.revision + 1);
+      for (const { revision } of facts) expect(revision).toBe(report.bumped.revision + 1);
       expect(new Set(facts.map(({ hash }) => hash)).size).toBe(1);
       const alive = facts[0]!.keys.length;
       expect(alive).toBe(before.keys + 1);
