@@ -54,7 +54,7 @@ show ensure 0 'etcd-ops ensure --bucket /var/backups/etcd --cluster-name prod --
 
 # The cluster is restored to an earlier revision, and later replaced by an empty one.
 stop $prod && rm -r /var/lib/m1
-etcd-ops restore --revision 35 --data-dir /var/lib/m1 --name m1 --initial-cluster m1=http://10.0.0.1:2380 \
+etcd-ops restore --no-bump --revision 35 --data-dir /var/lib/m1 --name m1 --initial-cluster m1=http://10.0.0.1:2380 \
   --initial-advertise-peer-urls http://10.0.0.1:2380 >restore.log 2>&1
 start_prod
 start_daemon

@@ -81,7 +81,7 @@ export function emitPlan(
     [{ en: 'deltas', zh: '增量备份' }, formatCount(plan.deltas.length)],
     [{ en: 'to download', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
     [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
-    ...quotaAndHistoryRows(planned.database),
+    ...quotaAndHistoryRows(planned),
     usersRow(usersOf(plan.full.manifest)),
     ...unpackedRows(planned.database?.unpackedBytes),
     ...members.map(({ member, dataDir }) => dataDirectoryRow(member, dataDir)),
@@ -132,7 +132,7 @@ export function emitReport(
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }, { verbose }),
     usersRow(report.users),
     [DATABASE, formatBytes(report.databaseBytes)],
-    ...quotaAndHistoryRows(report.database),
+    ...quotaAndHistoryRows(report),
     [FOR_ETCD, report.target],
     ...(verbose ? details : []),
     ...memberRows(report.members, startFiles),
@@ -159,7 +159,7 @@ export function emitFile(
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
     [{ en: 'file', zh: '文件' }, file.path],
     [{ en: 'size', zh: '大小' }, formatBytes(file.bytes)],
-    ...quotaAndHistoryRows(report.database),
+    ...quotaAndHistoryRows(report),
     usersRow(report.users),
     ['sha-256', file.sha256],
     [FOR_ETCD, report.target],
@@ -230,7 +230,10 @@ const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
   request: { en: 'as requested', zh: '按要求保留' },
 };
 
-function quotaAndHistoryRows(database: DatabaseOutcome | undefined): string[][] {
+function quotaAndHistoryRows({
+  database,
+  bumped,
+}: Pick<ForecastRestore, 'database' | 'bumped'> | AppliedRestore): string[][] {
   if (database === undefined) return [];
   const { quotaBytes, quotaSource, compactRevision, keptBy } = database;
   // A database that was never compacted has its history from revision 1.
@@ -246,7 +249,8 @@ function quotaAndHistoryRows(database: DatabaseOutcome | undefined): string[][] 
       { en: `from revision ${from} (${kept.en})`, zh: `自 revision ${from} 起（${kept.zh}）` },
     ],
   ];
-  return rows.map((row) => row.map(ownText));
+  // After a bump, etcd compacts all history when it starts.
+  return rows.slice(0, bumped === undefined ? 2 : 1).map((row) => row.map(ownText));
 }
 
 function unpackedRows(bytes: number | undefined): FactRow[] {
