@@ -39,7 +39,7 @@ describe('etcd-ops copy', skipFor(reason), () => {
     await runCli(['copy', ...source, ...args], { cwd: scratch.path });
 
   async function restored(directory: string, from: readonly string[]): Promise<string> {
-    const args = ['restore', ...from, '--data-dir', directory];
+    const args = ['restore', '--no-bump', ...from, '--data-dir', directory];
     const { exitCode, stderr } = await runCli(args, { cwd: scratch.path });
     expect(exitCode, stderr).toBe(0);
     return createHash('sha256')

@@ -124,7 +124,7 @@ describe('the alarms after a restore', { ...skipFor(missingServers()), timeout: 
       restoreInto(cluster, etcd.token, [
         '--from-file',
         scratch.file('other.db'),
-        '--bump-revision=1000000000',
+        '--bump-revision=100000000000',
         '--mark-compacted',
       ]),
     );
