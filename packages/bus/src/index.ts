@@ -331,13 +331,13 @@ export { findNatsServer } from './private-server/find-nats-server.ts';
 export {
   lockIdleStateDir,
   readConnectionFile,
-  privateStorePath,
   removePrivateStore,
   readChangeAgeMs,
   startPrivateServer,
   type ConnectionFile,
   type PrivateServer,
 } from './private-server/start-private-server.ts';
+export { privateStorePath } from './private-server/server-paths.ts';
 export { isDefiniteRefusal, isNotPermitted, isStreamMissing, natsAccessFailure } from './bus-error.ts';
 export {
   rollbackAnswerSchema,

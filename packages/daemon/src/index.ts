@@ -38,7 +38,8 @@ export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts
 export { finishStateMove } from './run/move-state.ts';
 export { isInStore, MOVE_NOTE, stateDirectory } from './run/state-directory.ts';
 export { readStateProblems } from './run/state-problems.ts';
-export { hasSetAside, readSetAsideProblems } from './run/set-aside.ts';
+export { readSetAsideProblems } from './run/set-aside.ts';
+export { hasSetAside } from './run/set-aside-paths.ts';
 export { UnflushedMark } from './run/unflushed-mark.ts';
 
 // Restoring the changes that a daemon has not uploaded.

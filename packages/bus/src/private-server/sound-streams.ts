@@ -4,7 +4,7 @@ import { collect, EtcdOpsError } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { TASKS_STREAM } from '../names.ts';
-import { privateStorePath } from './start-private-server.ts';
+import { privateStorePath } from './server-paths.ts';
 
 /**
  * Checks that all streams have valid sequence numbers. Since 2.10, nats-server marks a deleted message with a record that has bit 62 set in

@@ -8,6 +8,7 @@ import { findNatsServer } from './find-nats-server.ts';
 import { startGuarded, type GuardedChild } from './guarded-child.ts';
 import { isOpaque, processCommand } from './process-facts.ts';
 import { lockStateDir, type StateLock } from './state-lock.ts';
+import { pathsBelow, privateStorePath, type Paths } from './server-paths.ts';
 
 export interface PrivateServerOptions {
   /** The state directory, which is created with mode 0700 if it is missing. Only one daemon can use it at a time. */
@@ -94,10 +95,6 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
   }
 }
 
-export function privateStorePath(stateDir: string): string {
-  return pathsBelow(resolve(stateDir)).store;
-}
-
 /**
  * Deletes all data of the private nats-server. The next daemon that starts has a new ID, under which it locks the backup repository. That
  * daemon resumes capturing after the last revision in the backups.
@@ -147,30 +144,6 @@ export async function readConnectionFile(stateDir: string): Promise<ConnectionFi
 export async function readChangeAgeMs(stateDir: string): Promise<number> {
   const changed = await stat(pathsBelow(resolve(stateDir)).connection).catch(() => undefined);
   return changed === undefined ? Infinity : Math.abs(Date.now() - changed.mtimeMs);
-}
-
-interface Paths {
-  nats: string;
-  run: string;
-  config: string;
-  store: string;
-  pidFile: string;
-  log: string;
-  connection: string;
-}
-
-function pathsBelow(stateDir: string): Paths {
-  const nats = join(stateDir, 'nats');
-  const run = join(nats, 'run');
-  return {
-    nats,
-    run,
-    config: join(nats, 'nats.conf'),
-    store: join(nats, 'jetstream'),
-    pidFile: join(nats, 'nats.pid'),
-    log: join(nats, 'nats.log'),
-    connection: join(stateDir, 'nats.json'),
-  };
 }
 
 /**

@@ -20,7 +20,7 @@ import {
 } from '@etcd-ops/bus';
 import { isEtcdOpsError, readDiskSpace, retry, writeFileAtomic } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
-import { setAsidePath } from './set-aside.ts';
+import { setAsidePath } from './set-aside-paths.ts';
 
 export interface PrivateBus extends AsyncDisposable {
   server: PrivateServer;

@@ -3,15 +3,14 @@
  * directories are next to the data directory of the private NATS. Each contains either a whole data directory that was unusable, or the
  * event stream of one cluster whose changes were not found byte for byte in the backups.
  */
-import { readdirSync } from 'node:fs';
 import { copyFile, link, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { HealthProblem } from '@etcd-ops/health';
 import { eventsStream, privateStorePath, STREAMS_FOLDER } from '@etcd-ops/bus';
 import { isWithin, makeDirectories, syncDirectory } from '@etcd-ops/core';
+import { SET_ASIDE, setAsidePath } from './set-aside-paths.ts';
 
-const SET_ASIDE = '.set-aside-';
 /** How the name of a backlog's directory ends, by the result of its comparison with the backups. Version 0.10 wrote only `-backlog`. */
 const ENDINGS = { unknown: '-backlog', differs: '-differing-backlog', 'same-digest': '-stored-backlog' };
 const REPORT_MS = 86_400_000;
@@ -23,19 +22,6 @@ const STREAM_FILES = [
   { folder: '.', name: /^meta\./ },
   { folder: 'msgs', name: /\.blk$/ },
 ];
-
-export function setAsidePath(stateDir: string): string {
-  return `${privateStorePath(stateDir)}${SET_ASIDE}${Date.now()}`;
-}
-
-export function hasSetAside(stateDir: string): boolean {
-  const store = privateStorePath(stateDir);
-  try {
-    return readdirSync(dirname(store)).some((name) => name.startsWith(basename(store) + SET_ASIDE));
-  } catch {
-    return false;
-  }
-}
 
 /**
  * Preserves the files of a cluster's event stream in a new directory that `inspect` can read, and returns its path. It uses hard links,
