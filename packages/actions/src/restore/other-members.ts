@@ -56,16 +56,15 @@ export function refuseRelativeTime(
 ): void {
   if (typedTime === undefined || members.members.length >= members.initialCluster.length) return;
   if (!isRelativeTime(typedTime)) return;
-  const commands = members.initialCluster.map(({ name }) => format(memberRestore(name, planned, members)));
-  const lines = commands.map((command) => `\n  ${command}`).join('');
+  const commands = members.initialCluster.map(({ name }) => `\`${format(memberRestore(name, planned, members))}\``);
   throw new EtcdOpsError('USAGE', {
     message: {
       en: `The time "${typedTime}" is relative, so each member's host would resolve it to a different revision. Nothing was changed`,
       zh: `时间“${typedTime}”是相对时间，各成员的主机会得到不同的 revision。未改动任何内容`,
     },
     remedy: {
-      en: `At present, it means revision ${planned.plan.revision}. Run each member's command on that member's host:${lines}`,
-      zh: `它目前对应 revision ${planned.plan.revision}。请在各成员的主机上执行对应的命令：${lines}`,
+      en: `At present, it means revision ${planned.plan.revision}. Run each member's command on that member's host: ${commands.join(', ')}.`,
+      zh: `它目前对应 revision ${planned.plan.revision}。请在各成员的主机上执行对应的命令：${commands.join('、')}。`,
     },
   });
 }

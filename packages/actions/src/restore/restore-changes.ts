@@ -115,6 +115,7 @@ export function refuseCompactedHistory(wanted: WantedChanges, say: SayChange = a
       en: `For a copy that no client has watched, add ${noBump}. To replace a cluster, remove ${keep}.`,
       zh: `若恢复的是没有客户端 watch 过的副本，请加上 ${noBump}；若要替换集群，请去掉 ${keep}。`,
     },
+    facts: { continueWith: '--no-bump' },
   });
 }
 

@@ -95,7 +95,7 @@ export const restoreFlags = {
   forMirror: text({
     section: 'change',
     value: 'name',
-    conflicts: ['from-file', 'to-file', 'files-to', 'bump-revision', 'bump'],
+    conflicts: ['from-file', 'to-file', 'files-to', 'bump-revision'],
     en: 'prepare the restored cluster as the target of the mirror with this name; by default, a mirror has the name of its source cluster',
     zh: '使该名称的镜像从恢复出的状态继续同步；镜像默认与其集群同名',
   }),

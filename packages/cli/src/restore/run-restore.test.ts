@@ -52,6 +52,7 @@ const flagsOf = (command: string): string[] => command.trim().split(' ').slice(2
 test.for([
   ['a file', ''],
   ['a file', '--skip-hash-check --revision 70 --no-bump --keep-history 2'],
+  ['a repository', '--for-mirror prod'],
   ['a repository', '--initial-cluster-token old --safe-bump'],
   ['a repository', '--bump-revision 1000 --mark-compacted --leases drop --target 3.5 --only-prefix /'],
 ])('after a restore from %s with "%s", the command for the other member gives the same cluster', async (row) => {
@@ -75,7 +76,7 @@ test('a relative time is refused for one member of several, with commands that w
   const refusal = await orError(() => restoreJson(...source, '--time', '10m', '--name', 'm1', ...at('m1')));
   assert(isEtcdOpsError(refusal, 'USAGE'));
   expect(existsSync(backups.scratch.file('m1'))).toBe(false);
-  const commands = refusal.remedy.split('\n').slice(1);
+  const commands = [...refusal.remedy.matchAll(/`(.+?)`/g)].map(([, command]) => command!);
   const restored = [await restoreJson(...flagsOf(commands[0]!)), await restoreJson(...flagsOf(commands[1]!))];
   expect(restored[0]).toMatchObject({ clusterId: restored[1]!.clusterId, bumped: { revision: 1e10 } });
   await restoreJson(...source, '--time', '10m', '--name', 'm1', ...at('planned'), '--plan');
@@ -89,6 +90,7 @@ test('history is kept only without the bump, and a mirror needs none', async () 
   await expect(plan('--keep-history', 'all')).rejects.toMatchObject({ remedy: expect.stringContaining('--no-bump') });
   expect((await plan('--keep-history', 'all', '--no-bump')).bumped).toBeUndefined();
   expect((await plan('--for-mirror', 'prod')).bumped).toBeUndefined();
+  await expect(plan('--for-mirror', 'prod', '--safe-bump')).rejects.toThrow('cannot be bumped with --for-mirror');
   expect((await plan('--auto-compaction-retention', '1')).bumped).toBeDefined();
 });
 

@@ -16,7 +16,7 @@ import {
   type MemberPlan,
   type PlannedRestore,
 } from '@etcd-ops/actions/restore';
-import { isDefaultMember, type RestoreOptions as CoreRestoreOptions } from '@etcd-ops/core';
+import { EtcdOpsError, isDefaultMember, type RestoreOptions as CoreRestoreOptions } from '@etcd-ops/core';
 import { ownText } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
@@ -37,8 +37,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   // Wrong member flags are refused before any backup is read.
   const given = planMemberDirectories(options);
   const isShared = given.members.length < given.initialCluster.length;
-  // A mirror continues from the restored revision, and its target has no clients yet.
-  const wanted = options.forMirror === undefined ? options : { ...options, bump: false };
+  const wanted = options.forMirror === undefined ? options : withoutBump(options);
   const { bump, bumpRevision, keepHistory } = wanted;
   refuseCompactedHistory({ bump, bumpRevision, keepHistory }, asFlag);
   using cancel = cancelOnSignal();
@@ -84,6 +83,18 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   emitReport(report, { ...plannedWithNotes, otherMembers }, { startFiles, output, verbose: options.verbose });
   const isCopy = (planned.recordedMembers?.length ?? 0) > 1 && members.initialCluster.every(isDefaultMember);
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0, isCopy))}`);
+}
+
+/** Turns the bump off for the target of a mirror, which continues from the restored revision and has no clients yet. */
+function withoutBump(options: RestoreOptions): RestoreOptions {
+  if (options.bump !== true) return { ...options, bump: false };
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: 'The revision cannot be bumped with --for-mirror, because the mirror continues from the restored revision',
+      zh: '使用 --for-mirror 时不能提升 revision，因为镜像要从所恢复的 revision 继续',
+    },
+    remedy: { en: 'Remove --bump or --safe-bump.', zh: '请去掉 --bump 或 --safe-bump。' },
+  });
 }
 
 /**

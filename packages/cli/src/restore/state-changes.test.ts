@@ -57,7 +57,7 @@ describe('changes to the restored state', () => {
     ['--before-delete', 'k', '--revision', '3'],
     ['--before-delete-prefix', 'p', '--time', '2026-11-20T06:00:00Z'],
     ['--before-delete', 'k', '--snapshot', 's'],
-    ['--for-mirror', 'm', '--safe-bump'],
+    ['--for-mirror', 'm', '--bump-revision=5'],
   ])('%s %s %s %s', async (...line) => {
     const error = await changesOf(...line.filter((word) => word !== undefined)).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(UsageError);
