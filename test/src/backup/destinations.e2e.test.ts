@@ -106,7 +106,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   const hashes: string[] = [];
   for (const [name, storeFlags] of Object.entries(flagsByStore)) {
     const data = scratch.file(`restored-${name}`);
-    const args = ['--cluster-name', 'prod', '--revision', '3', '--data-dir', data];
+    const args = ['--cluster-name', 'prod', '--revision', '3', '--no-bump', '--data-dir', data];
     const restored = await runCli(['restore', ...storeFlags, ...args]);
     expect(restored.exitCode, restored.stderr).toBe(0);
     const hashed = await runCli(['hash', `${data}/member/snap/db`, '-o', 'json']);

@@ -275,7 +275,7 @@ describe('the HTTP API over a repository', skipFor(reason), () => {
     expect(missing).toMatchObject({ status: 404, code: 'SNAPSHOT_GONE' });
     const plan = await ask<SnapshotPlan>(`${at(shop.before)}/snapshot-plan`, { watched });
     expect(plan.databaseBytes).toBeGreaterThan(20_000);
-    expect(plan.command.slice(-3)).toEqual(['1', '--to-file', `prod-${shop.before}.db`]);
+    expect(plan.command.slice(-3)).toEqual(['--no-bump', '--to-file', `prod-${shop.before}.db`]);
     const file = await eventually(async () => {
       const found = await ask<SnapshotState>(`${at(shop.before)}/snapshot`, { watched });
       return found.state === 'ready' && found;

@@ -169,7 +169,7 @@ describe('directories', () => {
     const report = await restore({ store, plan: await planFor(store), dataDirs, initialCluster, token: 't' });
     for (const [index, { dataDir, walDir }] of dataDirs.entries()) {
       expect(await readdir(walDir)).toEqual([FIRST_WAL_NAME]);
-      expect(await readdir(join(dataDir, 'member'))).toEqual(['snap']);
+      expect(await readdir(join(dataDir, 'member'))).toEqual(['etcd-ops-restored.json', 'snap']);
       const wal = readWal(join(walDir, FIRST_WAL_NAME));
       expect(wal.memberId).toBe(report.members[index]!.id);
       const snapshot = readRaftSnapshot(join(dataDir, 'member/snap/0000000000000001-0000000000000003.snap'));
