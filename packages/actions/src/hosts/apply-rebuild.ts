@@ -168,7 +168,7 @@ function recoverySteps(run: Run): Record<Exclude<StepName, 'put-back'>, StepWork
     'start-etcd': { each: (host) => startService(host, host.etcd.service) },
     'await-members': { once: () => awaitMembers(run) },
     'start-kubernetes': { each: (host) => startKubernetes(host, wait) },
-    compare: { once: () => verifyNewCluster(run) },
+    compare: { once: () => verifyNewCluster(run).catch((error: unknown) => allowUndoWithoutLogin(error, run)) },
     'await-backups': {
       async once() {
         await report(run, {
@@ -290,6 +290,19 @@ async function verifyNewCluster(run: Run): Promise<void> {
   // This grants and revokes a lease, which tests writes without creating a revision.
   await proveWrite(member, { signal: wait.signal });
   await addPlaceholderLearner(site, hosts, record.absent, request, context);
+}
+
+/**
+ * Lets an undo finish although etcd refuses the login, because the old data may have other passwords than the cluster that it replaces. The
+ * members run by then, and each has a verified copy of one database. Members that were left out cannot be registered without a login.
+ */
+async function allowUndoWithoutLogin(error: unknown, run: Run): Promise<void> {
+  const { undoes, absent } = run.record;
+  if (undoes === undefined || absent.length > 0 || !isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
+  await report(run, {
+    en: 'the members are running, but were not compared, because etcd requires a login',
+    zh: '各成员已在运行，但 etcd 要求登录，因此未作比较',
+  });
 }
 
 function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHABLE'): EtcdOpsError {

@@ -174,6 +174,8 @@ export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
 /** Prints the result of a recovery. `init` is the command that sets up the backups again. */
 export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string): void {
   const { record, steps, liveRevision = 0 } = plan;
+  // An undo may have finished without a login, and so without a test write.
+  const writes = record.undoes === undefined ? { en: ', and accepts writes', zh: '，可以写入' } : { en: '', zh: '' };
   const { revision = 0, raisedTo = 0, backups } = result;
   const [state, raised] = [formatCount(revision), formatCount(raisedTo)];
   const undoLines = [
@@ -191,8 +193,8 @@ export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string
           zh: `先前到 revision ${state} 的恢复现已完成。本次没有恢复任何数据，此后的写入全部保留。`,
         }
       : {
-          en: `The cluster is restored to the state of revision ${state} (bumped to ${raised}), and accepts writes.`,
-          zh: `集群已恢复到 revision ${state} 的状态（提升至 ${raised}），可以写入。`,
+          en: `The cluster is restored to the state of revision ${state} (bumped to ${raised})${writes.en}.`,
+          zh: `集群已恢复到 revision ${state} 的状态（提升至 ${raised}）${writes.zh}。`,
         },
     record.undoes === undefined &&
       (backups === 'continue'
