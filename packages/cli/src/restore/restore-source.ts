@@ -28,16 +28,20 @@ export interface SourceOptions
   skipHashCheck: boolean;
   maxFetchers?: number;
   plan?: boolean;
-  /** Whether other members will be restored separately, from the same store. */
-  isShared?: boolean;
   progress: ProgressMode;
 }
 
-/** @param etcdRevision The revision of the data that the restore replaces. */
+interface Destination {
+  /** The revision of the data that the restore replaces. */
+  etcdRevision?: number | undefined;
+  /** Whether other members will be restored separately, from the same store. */
+  isShared?: boolean;
+}
+
 export async function planSource(
   options: SourceOptions,
   signal: AbortSignal,
-  etcdRevision?: number,
+  { etcdRevision, isShared = false }: Destination = {},
 ): Promise<PlannedRestore> {
   const { target, allowOlder, skipHashCheck, maxFetchers, fromFile, keepPassword } = options;
   const wanted = {
@@ -60,7 +64,7 @@ export async function planSource(
     return await planFrom({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
   const stored = await openStoredBackups(options, signal, wanted.to);
-  const uploads = options.isShared === true && options.plan !== true;
+  const uploads = isShared && options.plan !== true;
   const backups = await withLocalBacklog(stored, options, { to: wanted.to, uploads, signal });
   // `foreign` means that another tool wrote the backups.
   if (backups.kind === 'foreign') return await planFrom(backups);

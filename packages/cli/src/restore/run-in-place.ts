@@ -46,7 +46,7 @@ export async function runInPlace(options: RestoreOptions): Promise<void> {
   await using source = await planSource(
     { ...options, markCompacted: markCompacted || bumpRevision > 0, plan: false },
     signal,
-    old.revision,
+    { etcdRevision: old.revision },
   );
   const planned = planInPlace(source, old, given);
   if (!options.allowOtherCluster) refuseOtherCluster(source, old);

@@ -41,7 +41,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const { bump, bumpRevision, keepHistory } = wanted;
   refuseCompactedHistory({ bump, bumpRevision, keepHistory }, asFlag);
   using cancel = cancelOnSignal();
-  await using source = await planSource({ ...wanted, isShared }, cancel.signal);
+  await using source = await planSource(wanted, cancel.signal, { isShared });
   const { signal } = cancel;
   const { toFile, output } = options;
   if (toFile !== undefined) {
