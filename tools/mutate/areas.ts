@@ -139,6 +139,16 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/actions/src/restore/backup-freshness.test.ts',
     ],
   },
+  bumping: {
+    files: [
+      ...inFolder('packages/actions/src/restore', 'revision-bump restored-token'),
+      ...inFolder('packages/core/src/operations/restore', 'safe-bump'),
+    ],
+    tests: [
+      'packages/actions/src/restore/apply-restore.test.ts',
+      'packages/core/src/operations/restore/safe-bump.test.ts',
+    ],
+  },
   tenants: {
     files: inFolder('packages/core/src/operations/restore', 'prefix-users'),
     tests: ['packages/core/src/operations/restore/prefix-users.test.ts'],
