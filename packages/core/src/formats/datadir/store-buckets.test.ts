@@ -37,6 +37,7 @@ function rewritten(target: EtcdTarget): Record<string, Record<string, string>> {
 test('the store gets the new membership and keeps its compact revisions', () => {
   const after = rewritten('3.7');
   expect(after).toEqual({
+    alarm: {},
     meta: {
       confState: '{"voters":[13195394291058371180],"auto_leave":false}',
       consistent_index: '\0\0\0\0\0\0\0\x01',

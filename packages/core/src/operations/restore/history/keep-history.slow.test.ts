@@ -72,7 +72,7 @@ describe('with what was recorded of the cluster', () => {
     await expectCompacted(report, busy);
   });
 
-  test('drops more to leave space below the quota, and with it the alarm', async () => {
+  test('drops more to leave space below the quota, and clears the alarms', async () => {
     const repository = new TestRepository(scratch.file());
     const path = scratch.file();
     writeModelStore(path, busy.slice(0, 300), { pageSize: 4_096 });
@@ -88,11 +88,10 @@ describe('with what was recorded of the cluster', () => {
     expect(report.databaseBytes).toBeLessThanOrEqual(5.4e6);
     expect(report.databaseBytes).toBeGreaterThan(4.8e6);
     expect(report.warnings.map(({ id, facts }) => [id, facts])).toMatchObject([
-      ['alarmsRestored', { alarms: ['CORRUPT'] }],
       ['historyCutToQuota', { revision: report.compactRevision }],
     ]);
     using file = BoltFile.open(report.path);
-    expect(readStoreInfo(file).alarms).toEqual([{ memberId: 9n, alarm: 'CORRUPT' }]);
+    expect(readStoreInfo(file).alarms).toEqual([]);
     await expectCompacted(report, busy);
   });
 });
