@@ -4,12 +4,13 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
 import { planClusterRestore } from './plan-restore.ts';
 import type { RestoreBackups, WantedRestore } from './restore-request.ts';
-import { sampleBackups } from './testing/sample-backups.ts';
+import { planBump } from './revision-bump.ts';
+import { databaseOf, sampleBackups, sampleDataDir } from './testing/sample-backups.ts';
 
 const THREE = 'm1=http://m1.invalid:2380,m2=http://m2.invalid:2380,m3=http://m3.invalid:2380';
 const ONE = 'm1=http://m1.invalid:2380';
 const scratch = tempDir();
-const sources = {} as Record<'backups' | 'a file', RestoreBackups>;
+const sources = {} as Record<'backups' | 'a file' | 'another file', RestoreBackups>;
 let count = 0;
 
 beforeAll(async () => {
@@ -17,6 +18,7 @@ beforeAll(async () => {
   await using planned = await planClusterRestore({ to: { kind: 'latest' }, bump: false }, { backups: sources.backups });
   await applyRestoreToFile(planned, scratch.file('a.db'));
   sources['a file'] = { kind: 'file', path: scratch.file('a.db') };
+  sources['another file'] = { kind: 'file', path: databaseOf(await sampleDataDir(scratch.file('other'), 'abcX')) };
 });
 afterEach(() => void vi.useRealTimers());
 afterAll(() => scratch.remove());
@@ -46,6 +48,7 @@ test.for(['backups', 'a file'] as const)('members restored separately from %s ag
   const first = await restore({ source });
   expect(first.startsAt).toBe(10_000_000_000);
   expect(await restore({ source, members: ['m2'], waitMs: 86_400_000 })).toEqual(first);
+  expect(await restore({ source, wanted: { keepHistory: 'none' } })).toEqual(first);
   const printed = { to: { kind: 'revision', revision: 5 }, bumpRevision: 1e10 - 5, markCompacted: true } as const;
   expect(await restore({ source, members: ['m3'], wanted: printed })).toEqual(first);
 });
@@ -59,6 +62,11 @@ test.for<Restore>([{ cluster: ONE }, { members: ['m1', 'm2', 'm3'] }, { cluster:
   },
 );
 
+test('the bump leads above a revision that was seen only outside the backups', async () => {
+  await using planned = await planClusterRestore({ to: { kind: 'latest' } }, { backups: sources.backups });
+  expect(planBump({ ...planned, highestSeen: 1e10 + 7 }, undefined).bumped).toEqual({ by: 2e10 - 5, revision: 2e10 });
+});
+
 test('a snapshot file is bumped as separate members are', async () => {
   await using planned = await planClusterRestore({ to: { kind: 'latest' } }, { backups: sources.backups });
   const { report } = await applyRestoreToFile(planned, scratch.file('bumped.db'));
@@ -70,6 +78,7 @@ test('the old cluster, and each different restore, has another cluster ID', asyn
     {},
     { token: 'other' },
     { source: 'a file' },
+    { source: 'another file', wanted: { skipHashCheck: true } },
     { wanted: { bump: false } },
     { wanted: { bump: false, keepHistory: 'none' } },
     { wanted: { bumpRevision: 7, markCompacted: true } },

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseMomentWord, withNewestRevision } from './moment-word.ts';
-import { describeTime, parseTime } from './parse-time.ts';
+import { isRelativeTime, describeTime, parseTime } from './parse-time.ts';
 import { TimeError } from './time-error.ts';
 
 /** Saturday 26 December 2026, 11:12 in Shanghai. */
@@ -172,4 +172,16 @@ test('a number is a revision, unless it is a Unix time that the cluster has not 
   expect(withNewestRevision(both, 1_800_000_000)).toEqual({ kind: 'revision', revision: 1_798_248_300 });
   expect(withNewestRevision(both, 184_467)).toMatchObject({ kind: 'time', timeMs: 1_798_248_300_000 });
   expect(parseMomentWord('@1798248300', context)).toMatchObject({ kind: 'time', timeMs: 1_798_248_300_000 });
+});
+
+test.each([
+  ['10m', true],
+  ['14:00', true],
+  ['yesterday 14:00', true],
+  ['now', true],
+  ['2026-11-20 14:00', false],
+  ['2026-11-20T06:00:00Z', false],
+  ['1795154400', false],
+])('whether %s is a relative time', (typed, isRelative) => {
+  expect(isRelativeTime(typed)).toBe(isRelative);
 });

@@ -33,7 +33,6 @@ export interface TypedTime {
 }
 
 const TEXT_LENGTH_MAX = 200;
-const LEAP_CYCLE_MS = 1461 * 86_400_000;
 const YEAR_10000_MS = Date.UTC(10_000, 0, 1);
 /** Unix times from 2001 to 2286 have 10 digits in seconds, 13 in milliseconds, 16 in microseconds and 19 in nanoseconds. */
 const UNIX = /^@?(\d{10})(?:\.(\d+)|(\d{3}|\d{6}|\d{9}))?$/;
@@ -60,9 +59,8 @@ export function parseTime(typed: string, context: TimeContext): TypedTime {
 /** Returns whether the meaning of a valid time depends on when it is parsed, as that of `10m` and `14:00` does. */
 export function isRelativeTime(typed: string): boolean {
   const timeAt = (nowMs: number): number => parseTime(typed, { nowMs }).timeMs;
-  const nowMs = Date.now();
-  // The distance is a leap cycle, so that a date without a year, such as 29 February, changes too.
-  return timeAt(nowMs) !== timeAt(nowMs + LEAP_CYCLE_MS);
+  // The two years are leap years, so that 29 February exists in both.
+  return timeAt(Date.UTC(2096, 11, 31)) !== timeAt(Date.UTC(2104, 11, 31));
 }
 
 /** Formats a time as `2026-11-20 14:00:00 +08:00 (Asia/Shanghai, 2026-11-20T06:00:00Z)`, or `2026-11-20 06:00:00 UTC`. */
