@@ -94,7 +94,7 @@ export { decodeDelta } from './formats/delta/decode-delta.ts';
 export { DeltaEncoder, type FinishedDelta } from './formats/delta/delta-encoder.ts';
 export { DeltaReader } from './formats/delta/delta-reader.ts';
 export { DELTA_BYTES_MAX, type ObservedTime } from './formats/delta/delta-format.ts';
-export { PauseRecords, withoutPauseRecords, type Capture } from './formats/delta/pause-records.ts';
+export { PAUSE_MS_MIN, PauseRecords, withoutPauseRecords, type Capture } from './formats/delta/pause-records.ts';
 export { decodeClusterName, encodeClusterName } from './repository/keys/cluster-name.ts';
 export {
   clusterPrefix,
@@ -249,7 +249,7 @@ export {
 } from './operations/restore/history/keep-history.ts';
 export { rowsOfFulls } from './operations/restore/rows-of-full.ts';
 export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
-export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
+export { BUMP_MARGIN, planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export {
   distinctWarnings,
   newWarnings,

@@ -1,13 +1,8 @@
-import { restorableRanges, Warning, type RestorePlan, type WarningId } from '@etcd-ops/core';
+import { BUMP_MARGIN, PAUSE_MS_MIN, restorableRanges, Warning, type RestorePlan, type WarningId } from '@etcd-ops/core';
 import type { ListedBackups } from './listed-backups.ts';
 import { findSeenAfterEnd } from './unstored-changes.ts';
 import { findLastSeen, findStop, type WriterRecords } from './writer-records.ts';
 
-/** A state counts as known for this long after it was last seen, as it does at the start of a pause. */
-const KNOWN_FOR_MS = 5_000;
-
-/** A revision this far above the backups comes from the bump of a restore, and not from writes. */
-const BUMP_MIN = 1_000_000_000;
 const DAEMON_GONE: readonly WarningId[] = ['writerSilent', 'writerUnreachable', 'writerWithoutEtcd'];
 
 interface Evidence {
@@ -33,7 +28,7 @@ export function timeAfterBackups(
   const endMs = Math.max(end.toTimeMs ?? 0, latestObservedMs);
   const lastSeen = findLastSeen(records, timeline);
   const unchangedUntilMs = Math.max(endMs, lastSeen?.revision === revision ? Date.parse(lastSeen.at) : 0);
-  const isLongAfter = (earlierMs: number): boolean => timeMs > earlierMs + KNOWN_FOR_MS;
+  const isLongAfter = (earlierMs: number): boolean => timeMs > earlierMs + PAUSE_MS_MIN;
   if (!isLongAfter(unchangedUntilMs)) return [];
   const facts = { time: new Date(timeMs).toISOString(), timeline, before: revision };
 
@@ -46,7 +41,8 @@ export function timeAfterBackups(
   if (isOverdue) return [new Warning('timeAfterBackups', facts)];
   // While the daemon reports, a higher revision in etcd only waits for its upload. After a one-off backup, it is expected.
   const isDaemonGone = missing.some(({ id }) => DAEMON_GONE.includes(id));
-  if (isDaemonGone && etcdRevision > revision && etcdRevision < revision + BUMP_MIN) {
+  // A revision far above the backups comes from the bump of a restore, and not from writes.
+  if (isDaemonGone && etcdRevision > revision && etcdRevision < revision + BUMP_MARGIN) {
     return [new Warning('timeAfterBackups', { ...facts, reached: etcdRevision })];
   }
 

@@ -32,7 +32,7 @@ export interface SafeBump {
 }
 
 /** The least distance above the highest known revision. etcd's guide to disaster recovery and OpenShift bump by the same number. */
-const MARGIN = 1_000_000_000;
+export const BUMP_MARGIN = 1_000_000_000;
 /** The bump goes on to a multiple of this, so that hosts agree even if they see slightly different backups. */
 const STEP = 10_000_000_000;
 /**
@@ -74,7 +74,7 @@ export function planSafeBump(inventory: Inventory | undefined, options: SafeBump
     return isHigher ? point : best;
   });
   const lagMs = nowMs === undefined ? 0 : lagOf(all, timelines, nowMs);
-  const rounded = roundUp(highest.revision + MARGIN, STEP);
+  const rounded = roundUp(highest.revision + BUMP_MARGIN, STEP);
   const revision = Math.min(rounded + roundUp((RATE_ASSUMED * lagMs) / 1000, ROUND_TO), REVISION_MAX);
   const by = revision - options.revision;
   const sinceBackup =
@@ -88,7 +88,7 @@ export function planSafeBump(inventory: Inventory | undefined, options: SafeBump
     highestCapturedMs: highest.timeMs === 0 ? undefined : highest.timeMs,
     ratePerSecond: RATE_ASSUMED,
     lagMs,
-    explanation: `The highest known revision is ${highest.revision}. The next multiple of ${STEP} that is at least ${MARGIN} higher is ${rounded}.${sinceBackup} The revision is bumped by ${by}, to ${revision}.`,
+    explanation: `The highest known revision is ${highest.revision}. The next multiple of ${STEP} that is at least ${BUMP_MARGIN} higher is ${rounded}.${sinceBackup} The revision is bumped by ${by}, to ${revision}.`,
   };
 }
 
