@@ -161,9 +161,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder('packages/cli/src/init', 'choose-keys choose-recipients key-file rotate-keys shared-secrets'),
       ...inFolder('packages/cli/src/init', 'renew-credentials shell-credentials compare-access'),
-      ...inFolder('packages/cli/src/store', 'host-secrets confirm-recipients choose-encryption outdated-keys'),
+      ...inFolder(
+        'packages/cli/src/store',
+        'host-secrets confirm-recipients choose-encryption choose-packing outdated-keys',
+      ),
+      ...inFolder('packages/service-kit/src', 'repository-encryption'),
     ],
-    tests: ['packages/cli/src/{init,store}/*.test.ts'],
+    tests: ['packages/cli/src/{init,store,merge}/*.test.ts', 'packages/service-kit/src/repository-encryption.test.ts'],
   },
   reserve: {
     files: [

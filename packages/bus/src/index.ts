@@ -114,7 +114,7 @@ export { flushEvents, type FlushOptions } from './events/flush-events.ts';
 export { oldestWaitingMs } from './events/oldest-waiting.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
-export { encryptionDigest } from './messages/encryption-digest.ts';
+export { encryptionDigest, inheritsEncryption } from './messages/encryption-digest.ts';
 export { readLastApply, recordApply } from './last-apply.ts';
 export type { LastApply } from './messages/last-apply.ts';
 export { fleetId, readSpecSource } from './fleet-id.ts';

@@ -51,6 +51,7 @@ export { estimateByLastFull } from './task-size.ts';
 export { whenAborted } from './when-aborted.ts';
 export { joinServices, runTogether } from './join-services.ts';
 export { packingOf } from './packing-of.ts';
+export { findEncryption, missingKeys, withInheritedKeys } from './repository-encryption.ts';
 export { readSecret, type Secret } from './secrets/secret-files.ts';
 export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './secrets/secret-reference.ts';
 export { backupOfCluster, clusterOfBackup, NAMESPACE_LABEL, writerSecretOf } from './declared-cluster.ts';

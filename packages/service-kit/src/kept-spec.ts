@@ -23,6 +23,7 @@ import {
   readClusterRecord,
   type ClusterRecord,
   type ObjectStore,
+  type Recipients,
 } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
@@ -33,6 +34,7 @@ import {
   storesOf,
   type SpecArrival,
 } from './pending-retention.ts';
+import { withInheritedKeys } from './repository-encryption.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
@@ -64,13 +66,15 @@ export interface KeepSpecOptions {
   isWithoutLease?: boolean;
   /** True for a one-off backup, which does not follow the schedule in its configuration. */
   isOneOff?: boolean | undefined;
+  /** The public keys with which the task has encrypted its upload. */
+  recipients?: Recipients | undefined;
   clock: Clock;
   logger: Logger;
   signal: AbortSignal;
 }
 
 type RecordOptions = Omit<SpecArrival, 'host'> &
-  Pick<KeepSpecOptions, 'isWithoutLease'> & { logger?: Logger; signal: AbortSignal };
+  Pick<KeepSpecOptions, 'isWithoutLease' | 'recipients'> & { logger?: Logger; signal: AbortSignal };
 
 /**
  * Saves a cluster's spec beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the backup store. The
@@ -86,6 +90,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     isStale = false,
     isWithoutLease = false,
     isOneOff = false,
+    recipients,
     clock,
     logger,
     signal,
@@ -98,7 +103,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     // The record also says which fleet the spec came from, and whether its schedule is in use.
     const source = bus && { ...(await readSpecSource(bus)), ...(!isOneOff && { isScheduled: true }) };
     if (bus !== undefined && (await hasOutdatedRetention(bus, spec))) return {};
-    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isWithoutLease, logger, signal });
+    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isWithoutLease, recipients, logger, signal });
     return isStale ? {} : keptSpec;
   } catch (error) {
     // The repository has no `cluster.json` yet. The first full snapshot or delta creates that file.
@@ -128,7 +133,7 @@ export async function hasOutdatedRetention(bus: Bus, spec: ClusterSpec): Promise
  * (`isStale`), the configuration is written only if the file has none. A configuration contains no secrets. If two processes write at once,
  * the last write wins, and the next full snapshot corrects the file. If the new settings protect the backups less than the old settings,
  * that is logged and recorded.
- * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED
+ * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED, RECIPIENTS_UNKNOWN
  */
 export async function recordSpec(
   store: ObjectStore,
@@ -140,11 +145,11 @@ export async function recordSpec(
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
   const keepsStoredSpec = isStale && record.spec !== undefined;
   if (keepsStoredSpec || (await belongsToOtherWriter(store, record, options))) return;
-  const next = withSpec(record, spec, options);
+  const next = withSpec(record, await withInheritedKeys(store, spec, record, options), options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
     // A failed write is ignored if the file already has this spec.
-    if (!isDeepStrictEqual(record.spec, spec)) throw error;
+    if (!isDeepStrictEqual(record.spec, next.spec)) throw error;
   });
 }
 
@@ -170,9 +175,12 @@ export async function settleRetention(
   // If the primary store has no readable record, its copy in the secondary store still shows the earlier policy.
   const earlier = record ?? copied;
   if (earlier === undefined) return retention;
-  const next = withSpec(earlier, spec, { ...options, copied });
+  // If the repository's public keys are unknown, the policy still applies, but the configuration is not saved.
+  const withKeys = await withInheritedKeys(store, spec, earlier, options).catch(() => undefined);
+  const next = withSpec(earlier, withKeys ?? spec, { ...options, copied });
   if (
     record !== undefined &&
+    withKeys !== undefined &&
     !dryRun &&
     !isDeepStrictEqual(next, record) &&
     !(await belongsToOtherWriter(store, record, options))
@@ -197,13 +205,17 @@ async function belongsToOtherWriter(
 
 /** Returns the record with this spec, and with the pending retention changes and weakened settings that follow from it. */
 function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptions): ClusterRecord {
-  const { atMs, source, logger } = options;
+  const { atMs, source, recipients, logger } = options;
   const arrival = { ...options, host: hostname() };
   const isChanged = !isDeepStrictEqual(record.spec, spec);
   const next: ClusterRecord = { ...record, heldRetentions: findPendingRetentions(record, spec, arrival) };
   if (next.heldRetentions?.length === 0) delete next.heldRetentions;
   const isSameSource = continuesRecord(record, source) && source?.isScheduled === record.specSource?.isScheduled;
   if (source !== undefined && (isChanged || !isSameSource)) next.specSource = source;
+  if (!isDeepStrictEqual(record.spec?.['encryption'], spec.encryption)) delete next.resolvedRecipients;
+  if (spec.encryption?.recipientsFile !== undefined && recipients !== undefined) {
+    next.resolvedRecipients = [...recipients.texts];
+  }
   if (!isChanged) return next;
   const specAt = new Date(atMs).toISOString();
   const weakened = findWeakenings(record, spec, arrival);

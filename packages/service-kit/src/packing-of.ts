@@ -1,13 +1,14 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { readRecipients, type Packing } from '@etcd-ops/core';
+import { readRecipients, type ObjectStore, type Packing } from '@etcd-ops/core';
+import { findEncryption, type EncryptionOptions } from './repository-encryption.ts';
 
 /**
- * Returns the compression and encryption settings for a cluster's snapshots. A recipients file is read each time, so that a key rotation
- * needs no restart.
- * @throws EtcdOpsError CONFIG_INVALID when encryption is configured without a valid recipient, so that nothing is uploaded unencrypted.
+ * Returns the compression and encryption for what is written to a cluster's repository in `store`. A recipients file and inherited keys are
+ * read each time, so that a key rotation needs no restart.
+ * @throws EtcdOpsError CONFIG_INVALID without a valid recipient, and as `findEncryption`. Nothing is then uploaded unencrypted.
  */
-export async function packingOf({ snapshots, encryption }: ClusterSpec): Promise<Packing> {
-  const { codec, compressionLevel } = snapshots;
-  const recipients = encryption === undefined ? undefined : await readRecipients(encryption);
-  return { codec, compressionLevel, recipients };
+export async function packingOf(store: ObjectStore, spec: ClusterSpec, options?: EncryptionOptions): Promise<Packing> {
+  const { codec, compressionLevel } = spec.snapshots;
+  const encryption = await findEncryption(store, spec, options);
+  return { codec, compressionLevel, recipients: encryption && (await readRecipients(encryption)) };
 }

@@ -451,7 +451,7 @@ test('the end of the warnings of retention ends no pending change, and no warnin
   await using dir = tempDir();
   const store = await begin(dir.path);
   await recordSpec(store, { ...keepingInEach(10, 20), encryption: { recipientsFile: '/keys' } }, arrival('a'));
-  await recordSpec(store, keepingInEach(1), arrival('b'));
+  await recordSpec(store, { ...keepingInEach(1), encrypt: false }, arrival('b'));
   expect(await endPendingRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(true);
   expect(await endPendingRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(false);
   const record = (await readClusterRecord(store, 'prod'))!;

@@ -16,6 +16,7 @@ import { findWeakenings } from './weakened-settings.ts';
 const DAY_MS = 86_400_000;
 const [one, two] = await Promise.all([Identities.generate(), Identities.generate()]);
 const to = (...keys: Identities[]) => ({ encryption: { recipients: keys.flatMap(({ recipients }) => recipients) } });
+const OFF = { encrypt: false };
 const keep = (retention: object) => ({ retention });
 const days = (count: number) => keep({ pointInTimeWindowMs: count * DAY_MS });
 const copied = (bucket: string, count = 30) => ({
@@ -23,9 +24,10 @@ const copied = (bucket: string, count = 30) => ({
 });
 
 test.for<[string, object[], string[]]>([
-  ['no encryption and no window', [{ ...to(one), ...days(7) }, {}], ['encryption', 'retention']],
-  ['another change after the loss', [to(one), {}, days(1)], ['encryption']],
-  ['encryption that is back', [to(one), {}, to(one)], []],
+  ['no encryption and no window', [{ ...to(one), ...days(7) }, OFF], ['encryption', 'retention']],
+  ['another change after the loss', [to(one), OFF, days(1)], ['encryption']],
+  ['inherited keys', [to(one), {}], []],
+  ['encryption that is back', [to(one), OFF, to(one)], []],
   ['a key less', [to(one, two), to(two)], ['recipients']],
   ['a key more', [to(one), to(two, one)], []],
   ['fewer fulls', [{}, keep({ maxBackups: 3 })], ['retention']],

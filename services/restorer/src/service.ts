@@ -332,7 +332,7 @@ function createMergeLoop(
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
       const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
-      const packing = await packingOf(work.spec);
+      const packing = await packingOf(work.store, work.spec, { logger: context.logger, signal: taskContext.signal });
       return await inScratch(work, (scratch) =>
         task.interim === true
           ? runInterimTask({ ...work, ...scratch, packing })

@@ -59,6 +59,7 @@ const OUTAGE_CODES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'ETCD_NO_LOGIN',
   'STORE_UNREACHABLE',
   'REPOSITORY_GONE',
+  'RECIPIENTS_UNKNOWN',
   'BUS_UNREACHABLE',
 ]);
 

@@ -217,7 +217,9 @@ async function storeFull(
     options,
   );
   const { isGuest, isOneOff } = options;
-  if (isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, isOneOff, clock, logger, signal });
+  const { recipients } = packing;
+  if (isGuest !== true)
+    await keepSpec(spec, { store, bus, isStale: stale, isOneOff, recipients, clock, logger, signal });
   const edge =
     fileForEdgeProof === undefined
       ? undefined

@@ -121,7 +121,8 @@ function createDeltaPreparer(
     const store = await openStore(spec.store);
     // Throw if the repository has disappeared, as when its disk is not mounted.
     if (settings.isOnRequest !== true) await presence.require(spec, store);
-    return { bus, store, packing: await packingOf(spec), deltaObjectBytesMax, logger, metrics, clock, signal };
+    const packing = await packingOf(store, spec, { logger, signal });
+    return { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, signal };
   };
 }
 
@@ -155,7 +156,9 @@ function createDeltaService(
       // may have set it for just one emergency backup. The full snapshot task then decides whether they are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
       const keepSpecOptions = { store, bus, lastDone, isOneOff: settings.isOnRequest, clock, logger, signal };
-      const specSummary = mayBeTemporary ? {} : await keepSpec(spec, keepSpecOptions);
+      const specSummary = mayBeTemporary
+        ? {}
+        : await keepSpec(spec, { ...keepSpecOptions, recipients: packing.recipients });
       const summary = { ...outcome.summary, ...specSummary, ...(alarms.length > 0 && { alarms }) };
       return TaskOutcome.of('delta', summary, { changed: alarms.length > 0 || outcome.changed });
     },
@@ -200,7 +203,7 @@ function createFullService(
       await followMajority(spec, context, taskContext.signal);
       return await etcd.use(spec, { signal: taskContext.signal }, async (cluster) => {
         await awaitDefragmentation(cluster, spec, { bus, clock, signal: taskContext.signal });
-        const packing = await packingOf(spec);
+        const packing = await packingOf(store, spec, { logger, signal: taskContext.signal });
         const reviewOptions = {
           spec,
           taskId: task.id,

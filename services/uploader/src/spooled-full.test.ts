@@ -108,7 +108,7 @@ test.for(['the timeline', 'the settings', 'the keys', 'the packed file'])(
   async (what) => {
     const options = await openUploader();
     const newPacking = async () => ({
-      ...(await packingOf({
+      ...(await packingOf(options.store, {
         ...options.spec,
         encryption: { recipients: [...(await Identities.generate()).recipients] },
       })),

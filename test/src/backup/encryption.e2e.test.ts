@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { BoltFile, hashKV, LocalStore, readInventory, type FullEntry } from '@etcd-ops/core';
+import { BoltFile, fingerprintOf, hashKV, LocalStore, readInventory, type FullEntry } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import {
   findBinary,
@@ -175,9 +175,15 @@ describe('backups under two keys, in several codecs', skipFor(missingServers()),
     await ok(['inspect', join(bucket, delta!.key), '--identity-file', `${oldKey},${newKey}`]);
   });
 
-  test('compact encrypts the new full with the given key, and never stores it unencrypted', async () => {
+  test('compact and import encrypt with the given keys, or else with those of the repository', async () => {
     const keys = ['--identity-file', `${oldKey},${newKey}`];
-    expectFailure(await runCli(['compact', ...where(), ...keys]), { code: 'USAGE', exitCode: 2 });
+    await ok(['compact', ...where(), ...keys, '--revision', String(witness.revision - 1)]);
+    const copy = ['--bucket', scratch.file('imported'), '--cluster-name', 'prod'];
+    cpSync(join(bucket, 'prod', 'cluster.json'), scratch.file('imported/prod/cluster.json'));
+    await ok(['restore', ...where(), ...keys, '--to-file', scratch.file('plain.db')]);
+    await ok(['import', '--from-files', scratch.file('plain.db'), ...copy]);
+    const { timelines } = await readInventory(new LocalStore(scratch.file('imported')), 'prod');
+    expect(timelines[0]!.fulls[0]!.manifest.encryption?.recipients).toEqual([fingerprintOf(KEYS.new.recipient)]);
     expect((await fulls()).every(({ manifest }) => manifest.encryption !== undefined)).toBe(true);
     const packing = [
       '--encryption-recipients',

@@ -7,6 +7,7 @@ import {
   tryParseJson,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { findEncryption } from '@etcd-ops/service-kit';
 import type { SharedLog } from './notification-log.ts';
 
 /** The timeout for the store. A store that hangs delays a notification by no more than this. */
@@ -43,7 +44,11 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
       }
       const [store, signal] = [await openStore(), responseTimeout(TIMEOUT_MS)];
       const key = noticesKey(spec.name, (noticesNumber(versions.at(-1) ?? '') ?? 0) + 1);
-      const record = { version: 1, notices: spec.encryption === undefined ? alerts : alerts.map(withoutKeyNames) };
+      const isPlain = await findEncryption(store, spec, { signal }).then(
+        (encryption) => encryption === undefined,
+        () => false,
+      );
+      const record = { version: 1, notices: isPlain ? alerts : alerts.map(withoutKeyNames) };
       if ((await store.put(key, Buffer.from(JSON.stringify(record)), { ifAbsent: true, signal })) === 'exists') {
         return false;
       }

@@ -209,8 +209,12 @@ export const clusterSpecFields = z.strictObject({
   maintenanceAuth: credentialSchema.exactOptional(),
   store: storeSpecSchema(),
   snapshots: snapshotsSchema.prefault({}),
-  /** Without this setting, backups are not encrypted. */
+  /** Without this setting, the public keys that the repository records are used. A new repository is then not encrypted. */
   encryption: encryptionSpecSchema.exactOptional(),
+  /** Without `encryption`, false writes unencrypted backups even if the repository records public keys, and true never writes any. */
+  encrypt: z.boolean().exactOptional(),
+  /** Refuses to begin a repository unless `encryption` or `encrypt` is set. An existing repository is not affected. */
+  requireEncryptionChoice: z.boolean().exactOptional(),
   /**
    * Path of a file with private keys for this cluster's backups, on the hosts of the restore service. The service uses these keys in
    * addition to its own keys.

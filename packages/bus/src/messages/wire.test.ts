@@ -46,7 +46,7 @@ import { viewAnswerSchema, viewRequestSchema } from './api/view-api.ts';
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '894fad1ec3d54c05' },
   'cancel-request': { schema: cancelRequestSchema, hash: '6a7c60d75c9d3695' },
-  'cluster-spec': { schema: clusterSpecSchema, hash: '43c627db53d9845d' },
+  'cluster-spec': { schema: clusterSpecSchema, hash: 'c1a92e452394bd6c' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'f007a9057e9c003a' },

@@ -2,8 +2,8 @@ import { applyCompaction, planCompaction, type CompactResult } from '@etcd-ops/a
 import { completeHostFiles, paced, readInventory, type Warning } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
-import { identitiesOf, packingOf } from '../options/packing-options.ts';
-import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
+import { identitiesOf } from '../options/packing-options.ts';
+import { choosePacking } from '../store/choose-packing.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
@@ -30,8 +30,7 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const inventory = (await completeHostFiles(store, initialInventory))
     ? await readInventory(store, options.clusterName, { signal })
     : initialInventory;
-  await requireCurrentHostKeys(options);
-  const packing = await packingOf(options);
+  const packing = await choosePacking(store, options);
   const identities = await identitiesOf(options);
   const context = { store, inventory, identities, nowMs: Date.now(), signal };
   const planned = await planCompaction(options, context);

@@ -3,7 +3,7 @@ import { EtcdOpsError, joinTexts } from '@etcd-ops/core';
 import { faultsOf, readSpecOrFaults } from '@etcd-ops/daemon';
 import { alarmFlags } from '../options/alarm-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
-import { packingFlags } from '../options/packing-options.ts';
+import { encryptionChoiceFlags, packingFlags } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
@@ -17,6 +17,7 @@ import { fieldsOfOptions, flagOfField } from '../options/spec-fields.ts';
 /** The flags for all settings of a cluster, except the locations of its etcd and its stores. */
 export const settingFlags = {
   ...packingFlags,
+  ...encryptionChoiceFlags,
   ...scheduleFlags,
   ...alarmFlags,
   ...retentionFlags,

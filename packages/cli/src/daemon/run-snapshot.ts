@@ -33,6 +33,7 @@ import { daemonReach } from './daemon-reach.ts';
 import { emitFull } from './emit-full.ts';
 import { limitStop } from './limit-stop.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
+import { requireEncryptionChoice } from './require-encryption-choice.ts';
 import type { SnapshotOptions } from './snapshot-flags.ts';
 
 /**
@@ -59,6 +60,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   const v2Check = warnOfV2Keys(cluster, logger);
   // Report a typing error in a key now, not at the first backup.
   if (cluster.encryption !== undefined) await readRecipients(cluster.encryption);
+  await requireEncryptionChoice(cluster);
   const identities = await identitiesAtStart(options, logger);
   using hostFiles = await HostFilesBackup.open(options, {
     cluster,

@@ -5,7 +5,7 @@ import { boolean, directory, text } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
 import { withFilesFlags } from '../options/host-files-options.ts';
-import { identityFlags, packingFlags } from '../options/packing-options.ts';
+import { encryptionChoiceFlags, identityFlags, packingFlags } from '../options/packing-options.ts';
 import { rehearsalFlags } from '../options/rehearsal-options.ts';
 import { restoreRootFlags } from '../options/restore-root-options.ts';
 import { httpFlags, metricsFlags } from '../options/metrics-options.ts';
@@ -28,6 +28,7 @@ export const backupSettingFlags = {
   ...lockFlags,
   ...gcPeriodFlag,
   ...packingFlags,
+  ...encryptionChoiceFlags,
   ...identityFlags,
   ...withFilesFlags,
   ...alarmFlags,

@@ -3,11 +3,11 @@ import { readSummary, type ClusterSpec } from '@etcd-ops/bus';
 import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
 import { connectRequests, finishStateMove, HostFilesBackup, stateDirectory, takeFullHere } from '@etcd-ops/daemon';
 import { FenceFiles } from '@etcd-ops/writer';
-import { createLogger } from '@etcd-ops/service-kit';
+import { createLogger, missingKeys } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { emitFull, type BackupResult } from '../daemon/emit-full.ts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
-import { identitiesOf } from '../options/packing-options.ts';
+import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { wantedPin, type PinWords } from '../options/wanted-pin.ts';
@@ -62,8 +62,10 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
   const run: BackupRun = { pin, progress, signal: cancel.signal, result: {} };
   try {
     if (options.nats !== undefined && !likeDaemon) return await takeThroughFleet(cluster, options, run);
-    const recorded = await target.forBackup();
+    const isPlain = options.encrypt === false && recipientsSpecOf(options) === undefined;
+    const recorded = isPlain ? withoutEncryption(cluster) : await target.forBackup();
     const { encryption, store } = recorded;
+    if (encryption === undefined && options.encrypt === true) throw missingKeys(cluster.name);
     const spec = hasOwnSettings
       ? { ...clusterFromOptions(options), store, ...(encryption && { encryption }) }
       : recorded;
@@ -72,6 +74,10 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
     const { summary } = run.result;
     if (summary !== undefined) emitFull(cluster, { ...run.result, summary }, { output, progress });
   }
+}
+
+function withoutEncryption({ encryption: _, ...spec }: ClusterSpec): ClusterSpec {
+  return { ...spec, encrypt: false };
 }
 
 /** Takes the snapshot in this process, and then pins it and uploads the host's files. Each step records its outcome in `result`. */

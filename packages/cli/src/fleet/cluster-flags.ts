@@ -4,7 +4,7 @@ import { boolean, clusterName, count, directory, duration, file, text, texts } f
 import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
 import { runningNatsFlags } from '../options/nats-options.ts';
-import { packingFlags } from '../options/packing-options.ts';
+import { encryptionChoiceFlags, packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
@@ -86,6 +86,7 @@ export const clusterFlags = {
   ...lockFlags,
   ...gcPeriodFlag,
   ...packingFlags,
+  ...encryptionChoiceFlags,
   stateDir: directory({
     section: 'daemon',
     en: 'state directory of the daemon',

@@ -8,7 +8,7 @@ import { keysFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { momentFlags } from '../options/moment-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
-import { identityFlags, packingFlags } from '../options/packing-options.ts';
+import { encryptionChoiceFlags, identityFlags, packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { scheduleFlags } from '../options/schedule-options.ts';
@@ -94,7 +94,7 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
       en: 'Backups are encrypted with age. `age-keygen -o key.txt` creates a key pair. The daemon needs the public key (the recipient), and commands that read backups need the file with the private key (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it. A daemon without the private key cannot run test restores. To get test restores, either pass --identity-file to the daemon, or run `etcd-ops verify --prove --newest --record` daily on a host that has the private key. For key rotation, see `etcd-ops help rotation`.',
       zh: '备份使用 age 加密。`age-keygen -o key.txt` 生成一对密钥：守护进程使用公钥（recipient），读取备份的命令使用该文件（identity）。请在别处保存该文件的副本，没有它就无法恢复。没有私钥的守护进程无法验证备份：请为其给出 --identity-file，或每天在持有该文件的主机上运行 `etcd-ops verify --prove --newest --record`。更换密钥见 `etcd-ops help rotation`。',
     },
-    flags: { ...packingFlags, ...identityFlags },
+    flags: { ...packingFlags, ...encryptionChoiceFlags, ...identityFlags },
   },
   notifications: {
     text: {

@@ -2,7 +2,7 @@ import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { boolean, choice, directory, files, location, text } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { packingFlags } from '../options/packing-options.ts';
+import { encryptFlags, packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 
 export const importFlags = {
@@ -47,6 +47,7 @@ export const importFlags = {
     zh: '解压与校验快照的临时目录，需容纳最大的快照；用后清空',
   }),
   ...packingFlags,
+  ...encryptFlags,
   ...repositoryFlags,
   storeAsOf: {
     ...asOfFlags.storeAsOf,

@@ -14,8 +14,7 @@ import {
   type ObjectStore,
   makeScratch,
 } from '@etcd-ops/core';
-import { packingOf } from '../options/packing-options.ts';
-import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
+import { choosePacking } from '../store/choose-packing.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -37,10 +36,9 @@ export async function runImport(options: ImportOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const clusterId = parseClusterId(options);
-  await requireCurrentHostKeys(options);
-  const packing = await packingOf(options);
   const job = await prepareJob(options, signal);
   const store = await openGivenStore(storeSpec(options));
+  const packing = await choosePacking(store, options);
   await using scratch = await makeScratch(options.tempDir);
   const scratchDir = join(scratch.path, 'work');
   await mkdir(scratchDir);

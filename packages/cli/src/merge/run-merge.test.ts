@@ -25,7 +25,8 @@ test('merge and compact only add objects, and never store in clear what is encry
   );
   await expect(typeCommand(compactCommand, ...flags)).rejects.toThrow('would be stored unencrypted');
   await typeCommand(compactCommand, '--revision', '24', ...encrypted);
-  await expect(typeCommand(compactCommand, ...flags)).rejects.toThrow('would be stored unencrypted');
+  // The newest full snapshot is now encrypted, so the next one is too.
+  expect(await typeCommand(compactCommand, '--revision', '25', ...flags)).toContain('.db.age');
 
   const after = await keysIn(repository);
   expect(after).toEqual(expect.arrayContaining(before));
@@ -33,7 +34,7 @@ test('merge and compact only add objects, and never store in clear what is encry
     expect((await repository.store.get(key)).includes(VALUE), key).toBe(false);
   }
   const { manifest } = (await repository.inventory()).timelines[1]!.fulls.at(-1)!;
-  expect(manifest).toMatchObject({ revision: 26, compactRevision: 24, cause: 'compact' });
+  expect(manifest).toMatchObject({ revision: 26, compactRevision: 25, cause: 'compact' });
   expect(manifest.lastRevisionDigest).toMatch(/^scrypt:/);
   expect(await restorableIn(repository)).toBe('2-32@1 22-26@2');
 });

@@ -11,8 +11,8 @@ import {
 } from '@etcd-ops/core';
 import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
-import { identitiesOf, packingOf } from '../options/packing-options.ts';
-import { requireCurrentHostKeys } from '../store/outdated-keys.ts';
+import { identitiesOf } from '../options/packing-options.ts';
+import { choosePacking } from '../store/choose-packing.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -42,8 +42,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   }
   if (options.dryRun) return emit(jobs, [], options);
   const identities = await identitiesOf(options);
-  await requireCurrentHostKeys(options);
-  const { recipients, codec, compressionLevel } = await packingOf(options);
+  const { recipients, codec, compressionLevel } = await choosePacking(store, options);
   // Without --enable-compression, a merged delta keeps the compression of the deltas that it replaces.
   const packing = { recipients, ...(options.enableCompression ? { codec, compressionLevel } : {}) };
   await using scratch = await makeScratch(options.tempDir);

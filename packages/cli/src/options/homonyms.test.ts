@@ -13,6 +13,7 @@ const REWORDED: Readonly<Record<string, string>> = {
   clusterName: 'init members cluster',
   config: 'up apply init',
   controlPlaneFiles: 'init',
+  encrypt: 'init',
   encryptionRecipients: 'init recover members gc',
   encryptionRecipientsFile: 'recover members gc',
   filesRecipients: 'init',

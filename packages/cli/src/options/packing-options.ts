@@ -1,6 +1,6 @@
 import type { Identities, Packing, RecipientsSpec } from '@etcd-ops/core';
 import type { OptionsOf } from './define-command.ts';
-import { boolean, choice, count, file, files, list, text } from './flag.ts';
+import { boolean, choice, count, file, files, list, optionalBoolean, text } from './flag.ts';
 import { fieldsOfOptions } from './spec-fields.ts';
 
 /** The flags for compression and encryption. Every command that writes backups has them. */
@@ -38,6 +38,35 @@ export const packingFlags = {
     section: 'encryption',
     en: 'file of age public keys, one per line; the file is read again for each backup, so key rotation needs no restart',
     zh: '接收者文件，每行一个；每次备份时重新读取，轮换密钥无需重启',
+  }),
+};
+
+/** The flag that turns encryption off, for the commands that can begin a repository. */
+export const encryptFlags = {
+  encrypt: optionalBoolean({
+    field: 'encrypt',
+    section: 'encryption',
+    defaultText: { en: 'as the repository records', zh: '以仓库的记录为准' },
+    en: 'refuse to write unencrypted backups; --no-encrypt turns encryption off, unless public keys are given',
+    zh: '拒绝写入未加密的备份；--no-encrypt 则关闭加密，除非给出了公钥',
+    note: (origin, { encrypt, encryptionRecipients, encryptionRecipientsFile }) =>
+      encrypt === false && (encryptionRecipients ?? encryptionRecipientsFile) !== undefined
+        ? {
+            en: `${origin} has no effect, because public keys are given; the backups are encrypted`,
+            zh: `已给出公钥，因此 ${origin} 不起作用；备份仍会加密`,
+          }
+        : undefined,
+  }),
+};
+
+/** The flags with which a daemon or a single backup chooses its encryption, apart from the public keys. */
+export const encryptionChoiceFlags = {
+  ...encryptFlags,
+  requireEncryptionChoice: boolean({
+    field: 'requireEncryptionChoice',
+    section: 'encryption',
+    en: 'refuse to begin a new repository without public keys or --no-encrypt',
+    zh: '没有公钥也没有 --no-encrypt 时，拒绝创建新仓库',
   }),
 };
 
@@ -86,7 +115,7 @@ export async function identitiesOf({
   return await core.Identities.from({ files: identityFile, command: identityCommand });
 }
 
-/** Returns the encryption recipients, or undefined if backups are not to be encrypted. */
+/** Returns the encryption recipients that the flags name, if any. */
 export function recipientsSpecOf(
   options: RecipientOptions,
 ): { recipients?: string[]; recipientsFile?: string } | undefined {

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, readRecipients, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, readClusterRecord, readRecipients, type ObjectStore } from '@etcd-ops/core';
 import { isInStore, stateDirectory } from '@etcd-ops/daemon';
 import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
@@ -38,7 +38,9 @@ export async function chooseEncryption(
   }
   // Sources 3 and 4. A read error is ignored, because the daemon's file of recipients may be on another host.
   const fileRecipients = await readRecipients({ recipientsFile }).catch(() => undefined);
-  const recorded = [...listed, ...(fileRecipients?.texts ?? [])];
+  const resolved =
+    recipientsFile === undefined ? undefined : (await readClusterRecord(store, cluster))?.resolvedRecipients;
+  const recorded = resolved ?? [...listed, ...(fileRecipients?.texts ?? [])];
   const key = await identitiesOf(options);
   // Undefined means that the backups are not encrypted. An empty list means that they are, but that no recipient is usable.
   const recipients =

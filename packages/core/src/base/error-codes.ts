@@ -287,6 +287,13 @@ export const ERROR_CODES = {
       `Specify a private key (identity) for this backup. It must match one of the public keys that were used to encrypt the backup. Use ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.`,
     retriable: false,
   },
+  RECIPIENTS_UNKNOWN: {
+    exit: 13,
+    cause: 'No public key is given, and the public keys of the repository cannot be determined.',
+    remedy:
+      'Give the public keys with --encryption-recipients, or with `encryption` in a fleet. For unencrypted backups, use --no-encrypt, or `encrypt: false` in a fleet.',
+    retriable: true,
+  },
   IDENTITY_COMMAND_FAILED: {
     exit: 13,
     cause: 'The program of --identity-command failed, so the key for encrypted backups is not available.',

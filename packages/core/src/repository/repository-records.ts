@@ -28,6 +28,8 @@ export const clusterRecordSchema = lazily(() =>
      * record it.
      */
     spec: z.record(z.string(), z.unknown()).exactOptional(),
+    /** All public keys of `spec`, if it names a recipients file. Other hosts may not have that file. */
+    resolvedRecipients: z.array(z.string()).min(1).exactOptional(),
     /** When `spec` was written. */
     specAt: timeField().exactOptional(),
     /**

@@ -105,7 +105,7 @@ async function cutBacklog(backups: ListedBackups, head: RepositoryHead, findings
   const { spec, uploads, signal } = options;
   const objects = new Map<string, Buffer>();
   let obstacle = await findObstacle(backups, options);
-  const packing = uploads ? await orError(() => packingOf(spec)) : STORED_PLAIN;
+  const packing = uploads ? await orError(() => packingOf(backups.store, spec, { signal })) : STORED_PLAIN;
   if (isEtcdOpsError(packing)) obstacle ??= whatFailed(packing);
   let [includedTo, bytes] = [head.revision, 0];
   const steps = cutDeltas({

@@ -55,6 +55,10 @@ test('a host reports its fence and a missing recipient by itself, and calls no h
     encodeClusterRecord({ version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: AT, spec }),
   );
   clock.skip(60_000);
+  // A host without keys inherits the recorded ones.
+  expect((await observe()).findings).toEqual([]);
+  cluster.encrypt = false;
+  clock.skip(600_000);
   expect((await observe()).findings).toMatchObject([{ problem: { id: 'recipients-differ' } }]);
   expect((await observe()).isCurrent).toBe(true);
 

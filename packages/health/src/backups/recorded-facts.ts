@@ -42,11 +42,16 @@ export function recordedSettings(record: FoundRecord | undefined): Settings {
   return (typeof record === 'object' && settingsSchema.safeParse(record.spec).data) || {};
 }
 
-/** Returns the fingerprints of the recipients, an empty list without encryption, or undefined if this host cannot read them. */
+/**
+ * Returns the fingerprints of the configured recipients, or an empty list if encryption is turned off. Returns undefined if the settings
+ * leave the keys to the repository, or if this host cannot read them.
+ */
 export async function readFingerprints({
   encryption,
-}: Pick<Settings, 'encryption'>): Promise<readonly string[] | undefined> {
-  return encryption === undefined ? [] : (await readRecipients(encryption).catch(() => undefined))?.fingerprints;
+  encrypt,
+}: Pick<Settings, 'encryption'> & { encrypt?: boolean }): Promise<readonly string[] | undefined> {
+  if (encryption === undefined) return encrypt === false ? [] : undefined;
+  return (await readRecipients(encryption).catch(() => undefined))?.fingerprints;
 }
 
 /**

@@ -19,8 +19,25 @@ test.for<[object, string[]]>([
   expect(findDifferingStandbys(standbys, 'missing').flatMap((one) => one.settings)).toEqual(settings);
 });
 
+const [OURS, THEIRS] = [{ encryption: { recipients: ['age1a'] } }, { encryption: { recipients: ['age1b'] } }];
+
+test.for<[object, object, string[]]>([
+  [OURS, {}, []],
+  [OURS, OURS, []],
+  [OURS, THEIRS, ['encryption']],
+  [OURS, { encrypt: false }, ['encryption']],
+  [{}, OURS, ['encryption']],
+  [{}, { encrypt: false }, []],
+])('beside a daemon that inherits %j, a standby with %j differs in %j', ([recorded, fields, settings]) => {
+  const began = { cluster: 'prod', clusterId: '1', createdAt: '2026-01-01T00:00:00.000Z' };
+  const record = { version: 1, kind: 'cluster', ...began, spec: { ...SPEC, ...recorded } } as const;
+  const standbys = { active: withSettings({}), waiting: [withSettings(fields)], dead: [] };
+  expect(findDifferingStandbys(standbys, record).flatMap((one) => one.settings)).toEqual(settings);
+});
+
 test('the digests are those that released hosts write', () => {
-  expect(withSettings({ retention: { keepDaily: 7, keepLast: 2, keepWithinMs: 5 } }).settings).toMatchInlineSnapshot(`
+  const retention = { keepDaily: 7, keepLast: 2, keepWithinMs: 5 };
+  expect(withSettings({ retention, encrypt: false }).settings).toMatchInlineSnapshot(`
     {
       "destinations": "4f53cda18c2baa0c",
       "encryption": "4f53cda18c2baa0c",

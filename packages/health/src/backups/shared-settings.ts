@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { inheritsEncryption, type ClusterSpec } from '@etcd-ops/bus';
 import { retentionPolicyOf, type Standbys } from '@etcd-ops/core';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FoundRecord } from './recorded-facts.ts';
@@ -9,18 +9,15 @@ import type { FoundRecord } from './recorded-facts.ts';
  * between hosts. Different versions of etcd-ops compare these digests by group name, so a group must be renamed whenever settings are added
  * to it or removed from it.
  */
-export function sharedSettings({
-  retention,
-  destinations = [],
-  encryption,
-  snapshots,
-}: ClusterSpec): Record<string, string> {
+export function sharedSettings(spec: ClusterSpec): Record<string, string> {
+  const { retention, destinations = [], encryption, snapshots } = spec;
+  // Inherited keys cannot differ, and the contents of a recipients file are unknown here.
+  const comparesKeys = !inheritsEncryption(spec) && encryption?.recipientsFile === undefined;
   const groups = {
     retention: retentionPolicyOf(retention),
     destinations: destinations.map((one) => [one.name, retentionPolicyOf(one.retention)]),
     schedule: snapshots.schedule,
-    // The contents of a recipients file are unknown here, so the encryption is not compared then.
-    ...(encryption?.recipientsFile === undefined && { encryption: encryption?.recipients?.toSorted() ?? [] }),
+    ...(comparesKeys && { encryption: encryption?.recipients?.toSorted() ?? [] }),
   };
   return Object.fromEntries(
     Object.entries(groups).map(([name, value]) => [name, hash('sha256', JSON.stringify(value)).slice(0, 16)]),
@@ -37,7 +34,8 @@ export function findDifferingStandbys(
 ): { host: string; settings: string[] }[] {
   if (waiting.length === 0) return [];
   const spec = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
-  const inForce = active?.settings ?? (spec === undefined ? {} : sharedSettings(spec));
+  // Recorded settings without keys mean that the backups are not encrypted.
+  const inForce = { ...(spec && sharedSettings({ ...spec, encrypt: false })), ...active?.settings };
   return waiting.flatMap(({ host, settings: own = {} }) => {
     // A group that only one side has is skipped, because it may come from another version.
     const settings = Object.keys(inForce).filter((name) => name in own && own[name] !== inForce[name]);

@@ -120,6 +120,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'full-stale': '该全量备份取自不足法定人数的成员，可能缺少此后已确认的写入',
   'full-forked': '集群的历史出现分叉，且没有 watcher 在捕获；该全量备份开始一条新的时间线',
   'configuration-not-kept': '无法将集群的配置与备份一同保存',
+  'recipients-inherited': '没有给出公钥，因此用仓库中记录的公钥加密备份',
   'settings-weakened': '当前设置对备份的保护弱于已记录的设置',
   'position-behind': '仓库的内容比记录的位置更新',
   'events-skipped': '已忽略事件流中的部分消息',

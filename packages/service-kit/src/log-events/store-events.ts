@@ -71,6 +71,11 @@ export const STORE_EVENTS = {
     'Could not store the configuration of the cluster beside its backups',
     'The store keeps an outdated copy of the cluster configuration until the next full snapshot. If you run `fleet rebuild` before then, it uses that outdated configuration.',
   ],
+  'recipients-inherited': [
+    'warn',
+    'No public key is given, so the backups are encrypted with the keys that the repository records',
+    'Check that the keys in `recipients` are yours, because anyone who can write to the store can change them. To avoid relying on the store, set `--encryption-recipients`.',
+  ],
   'settings-weakened': [
     'warn',
     'These settings protect the backups less than the recorded ones',

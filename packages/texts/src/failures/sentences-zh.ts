@@ -273,6 +273,12 @@ const GENERAL = {
     why: '备份已加密，而提供的密钥均无法解密。',
     remedy: '请提供加密时对应的密钥（identity）文件。',
   },
+  RECIPIENTS_UNKNOWN: {
+    what: () => '无法确定加密备份所用的公钥',
+    why: '没有给出公钥，也无法从仓库得知其公钥。',
+    remedy:
+      '请用 --encryption-recipients 给出公钥，多集群部署中则设置 `encryption`。若不需要加密，请使用 --no-encrypt，多集群部署中则设置 `encrypt: false`。',
+  },
   SECRET_UNREADABLE: {
     what: () => '无法读取集群引用的 Kubernetes Secret',
     why: '该 Secret 不存在、无权读取，或 API server 没有响应。',

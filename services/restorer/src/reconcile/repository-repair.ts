@@ -17,6 +17,7 @@ import {
   clusterRecordKey,
   encodeClusterRecord,
   encodeTimelineRecord,
+  isEtcdOpsError,
   isOfCluster,
   monotonicMs,
   timelineRecordKey,
@@ -25,7 +26,13 @@ import {
   type TimelineInventory,
   type TimelineRecord,
 } from '@etcd-ops/core';
-import { isSameRetention, keepSpec, parseRecordedSpec, type ServiceContext } from '@etcd-ops/service-kit';
+import {
+  isSameRetention,
+  keepSpec,
+  parseRecordedSpec,
+  withInheritedKeys,
+  type ServiceContext,
+} from '@etcd-ops/service-kit';
 
 /**
  * The backoff between the full snapshots that a repair requests. It doubles each time a new snapshot fails to fix the problem, for example
@@ -206,12 +213,23 @@ export class RepositoryRepair {
     return true;
   }
 
-  async #newRecord({ spec, backups }: Observed): Promise<ClusterRecord> {
-    const { bus, clock } = this.#context;
+  async #newRecord({ spec, store, backups, signal }: Observed): Promise<ClusterRecord> {
+    const { bus, clock, logger } = this.#context;
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
     const clusterId =
       backups.newestFull?.clusterId ?? (await positions(bus).get(positionKey(cluster)))?.value.clusterId ?? '0';
-    return { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at, spec, specAt: at };
+    const record: ClusterRecord = { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at };
+    try {
+      return {
+        ...record,
+        spec: await withInheritedKeys(store, spec, this.#lastRecord, { logger, signal }),
+        specAt: at,
+      };
+    } catch (error) {
+      // Settings without the repository's keys would declare it unencrypted, so none are recorded.
+      if (isEtcdOpsError(error, 'RECIPIENTS_UNKNOWN') || isEtcdOpsError(error, 'CONFIG_INVALID')) return record;
+      throw error;
+    }
   }
 
   /**
@@ -238,11 +256,16 @@ export class RepositoryRepair {
     const fresh = await this.#newRecord(observed);
     // Reuse the old record's secrets only if the encryption settings are unchanged, because the secrets are encrypted to the old
     // recipients.
-    const earlier = isDeepStrictEqual(this.#lastRecord?.spec?.['encryption'], spec.encryption)
+    const earlier = isDeepStrictEqual(this.#lastRecord?.spec?.['encryption'], fresh.spec?.['encryption'])
       ? this.#lastRecord
       : undefined;
     // What the store has now takes precedence over the remembered record, and that over a new one.
-    const record: ClusterRecord = { ...fresh, ...earlier, spec, ...(typeof storedRecord === 'object' && storedRecord) };
+    const record: ClusterRecord = {
+      ...fresh,
+      ...earlier,
+      ...(fresh.spec && { spec: fresh.spec }),
+      ...(typeof storedRecord === 'object' && storedRecord),
+    };
     record.losses = [...(record.losses ?? []).filter((loss) => loss.what !== what), { what, at }];
     await store.put(clusterRecordKey(cluster), encodeClusterRecord(record), { signal });
     this.#lastRecord = record;

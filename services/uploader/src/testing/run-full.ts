@@ -44,7 +44,7 @@ export async function runFull(
     bus,
     store,
     etcd,
-    packing: await packingOf(spec),
+    packing: await packingOf(store, spec),
     spool,
     kept: new KeptFulls(),
     spoolBytesMax: 2 ** 30,

@@ -65,13 +65,16 @@ test.for<[object, RegExp]>([
   expect(await explained(specOf(fields))).toMatch(expected);
 });
 
-test('dropped encryption names the keys of all stored fulls', async () => {
+test('only `encrypt: false` ends the encryption, and names the keys of all stored fulls', async () => {
   const { encryption: _, ...plain } = specOf();
   const stores = {
     ...UNREADABLE,
     readBackups: () => Promise.resolve({ fulls: 2, deltas: 0, recipients: [[], ['age1a', 'age1b']] }),
   };
-  expect(await explained(plain, { stores })).toMatch(/NOT ENCRYPTED.*key of age1a or age1b, and of age1old\./);
+  expect(await explained(plain, { stores })).toMatch(/keys that the repository records.*`encrypt: false`/);
+  expect(await explained({ ...plain, encrypt: false }, { stores })).toMatch(
+    /NOT ENCRYPTED.*key of age1a or age1b, and of age1old\./,
+  );
 });
 
 test('a pruned cluster names each store that it leaves', async () => {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { encryptionDigest, type ClusterSpec } from '@etcd-ops/bus';
+import { encryptionDigest, inheritsEncryption, type ClusterSpec } from '@etcd-ops/bus';
 import { describeDuration, describeStoreSpec, fingerprintOf, readRecipients, storeLocationKey } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
 import { formatBytes, fullsAndDeltas, type LocalizedText } from '@etcd-ops/texts';
@@ -30,6 +30,10 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   store: explainStore,
   snapshots: explainSnapshots,
   encryption: explainEncryption,
+  // If the keys change too, their entry explains both changes.
+  encrypt: (change) =>
+    (change.before.encryption ?? change.after.encryption) === undefined ? explainEncryption(change) : [],
+  requireEncryptionChoice: appliesFromNextTask,
   identityFile: ({ before: { identityFile } }) => [
     identityFile === undefined
       ? {
@@ -242,6 +246,14 @@ async function explainSnapshots(change: SpecChange): Promise<LocalizedText[]> {
 async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
   if (encryptionDigest(before) === encryptionDigest(after)) return await appliesFromNextTask(change);
+  if (inheritsEncryption(after)) {
+    return [
+      {
+        en: 'New backups are encrypted with the public keys that the repository records, if it records any. To turn encryption off, set `encrypt: false`.',
+        zh: '若仓库中记录了公钥，新的备份会用这些公钥加密。若要关闭加密，请设置 `encrypt: false`。',
+      },
+    ];
+  }
   const texts = [
     after.encryption === undefined
       ? {
@@ -253,14 +265,16 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
           zh: 'scheduler 会为新的接收者安排一次全量备份。restorer 需要其中一个接收者的密钥。',
         },
   ];
-  if (before.encryption === undefined) {
+  const storedKeySets = (await stores.readBackups(before))?.recipients ?? [];
+  // Settings without keys may have inherited the repository's.
+  if (before.encryption === undefined && after.encryption !== undefined && !storedKeySets.at(-1)?.length) {
     texts.push({
       en: 'Earlier backups stay unencrypted until they are removed.',
       zh: '此前的备份在删除之前仍是未加密的。',
     });
   }
   const newKeys = await readFingerprints(after);
-  const oldKeySets = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
+  const oldKeySets = [...storedKeySets, await readFingerprints(before)];
   // A host that restores backups may have just one of the new decryption keys, and etcd-ops cannot tell which. So a backup still needs its
   // old key, unless each of the new keys can decrypt that backup.
   const keys = describeKeys(
