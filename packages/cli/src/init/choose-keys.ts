@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   canOpenNewest,
   checkRecipients,
@@ -11,11 +10,8 @@ import {
   Identities,
   isEtcdOpsError,
   orError,
-  readClusterRecord,
-  standingWeakenings,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { identitiesOf } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
@@ -101,7 +97,7 @@ export async function obtainKey(
 ): Promise<HostSecrets | undefined> {
   const { given, draft, warnings } = context;
   const { encryptionRecipients, fingerprint } = given;
-  const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, cluster)));
+  const encryption = stored?.spec?.encryption;
   const recorded = encryption?.recipients ?? [];
   const savedRecipients = await readOwnRecipients(draft);
   // Returns an error if the keys cannot decrypt the backups. If there is no backup yet, the keys are compared with the recipients that are
@@ -219,21 +215,6 @@ function warnOfMissingKey({ warnings }: InitContext): void {
     en: 'This machine has no private key, so it can neither restore nor test the backups. Run init again, and pass the recovery key with --identity-file.',
     zh: '本机没有密钥，既不能恢复也不能验证备份。请带上 --identity-file 与恢复密钥再次运行 init。',
   });
-}
-
-/**
- * Returns the encryption settings that a repository had before a misconfigured daemon turned encryption off. A new host uses these
- * settings, so that its backups are still encrypted.
- */
-async function readDroppedEncryption(
-  { given, draft }: InitContext,
-  store: ObjectStore,
-  cluster: string,
-): Promise<ClusterSpec['encryption']> {
-  if (!given.encrypt || draft.earlier.has('standby')) return undefined;
-  const record = await readClusterRecord(store, cluster);
-  const dropped = record && standingWeakenings(record, Date.now()).find(({ what }) => what === 'encryption');
-  return parseRecordedSpec(dropped?.before)?.encryption;
 }
 
 function unfinishedSetUpError(cluster: string): EtcdOpsError {
