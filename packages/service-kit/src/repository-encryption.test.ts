@@ -29,7 +29,7 @@ function specOf(fields: object = {}) {
   return clusterSpecSchema.parse({ version: 1, name: 'test', endpoints: ['a:2379'], store, ...fields });
 }
 
-/** Creates a repository with one full snapshot for each entry of `fulls`, which is a public key or `plain`. */
+/** Creates a repository with one full snapshot for each entry of `fulls`, which is `plain` or public keys, separated by commas. */
 async function createRepository(...fulls: string[]) {
   const dir = tempDir();
   const repository = new TestRepository(dir.file('store'));
@@ -37,7 +37,7 @@ async function createRepository(...fulls: string[]) {
     const path = dir.file(`full-${index}`);
     writeModelStore(path, rowsOfHistory([[{ key: 'k', value: Buffer.from('v') }]]), {});
     const manifest =
-      key === 'plain' ? {} : { encryption: { format: 'age' as const, recipients: [fingerprintOf(key)] } };
+      key === 'plain' ? {} : { encryption: { format: 'age' as const, recipients: key.split(',').map(fingerprintOf) } };
     const full = dir.file(`store/${await repository.addFull(path, { createdAtMs: 1000 + index, manifest })}`);
     // Only the name and the manifest of a snapshot are read, so its content need not be encrypted.
     if (key !== 'plain') for (const end of ['', '.json']) renameSync(`${full}${end}`, `${full}.age${end}`);
@@ -119,10 +119,13 @@ test('a running writer keeps its keys in an emptied store, but waits while the r
   await findEncryption(store, spec);
   await LOSSES['damaged']!(repository);
   await expect(findEncryption(store, spec)).rejects.toMatchObject(UNKNOWN);
+  await LOSSES['with settings of a later version']!(repository);
+  await expect(findEncryption(store, spec)).rejects.toMatchObject(UNKNOWN);
   await LOSSES['missing']!(repository);
   expect(await findEncryption(store, spec)).toEqual({ recipients: [OURS] });
   vi.spyOn(store, 'get').mockRejectedValue(new EtcdOpsError('STORE_DENIED', { message: 'Denied' }));
   await expect(findEncryption(store, spec)).rejects.toMatchObject({ code: 'STORE_DENIED' });
+  expect(await findEncryption(store, specOf(to(OTHER)))).toEqual({ recipients: [OTHER] });
 });
 
 test('a new repository is unencrypted, unless a choice or encryption is required', async () => {
@@ -148,14 +151,19 @@ test('the keys of a recipients file are recorded for hosts that do not have the 
   await expect(findEncryption(store, specOf())).rejects.toThrow('does not have their recipients file /other/keys');
 });
 
-test('a recipients file that 0.11 recorded is used only if it has the keys of the newest backup', async () => {
-  await using repository = await createRepository(OURS);
+test.for<[string, string[], string[], boolean]>([
+  ['all keys of the newest backup', [OURS], [OURS, OTHER], true],
+  ['other keys', [OURS], [OTHER], false],
+  ['only some of its keys', [`${OURS},${OTHER}`], [OURS], false],
+  ['keys that no backup uses', ['plain'], [OURS], false],
+  ['keys before the first backup', [], [OURS], false],
+])('a recipients file that 0.11 recorded has %s', async ([, fulls, recipients, isUsed]) => {
+  await using repository = await createRepository(...fulls);
   const recipientsFile = repository.dir.file('recipients.txt');
   await repository.record({ spec: specOf({ encryption: { recipientsFile } }) });
-  writeFileSync(recipientsFile, OTHER);
-  await expect(findEncryption(repository.store, specOf())).rejects.toMatchObject(UNKNOWN);
-  writeFileSync(recipientsFile, `${OURS}\n${OTHER}\n`);
-  expect(await findEncryption(repository.store, specOf())).toEqual({ recipients: [OURS, OTHER] });
+  writeFileSync(recipientsFile, recipients.join('\n'));
+  const found = await findEncryption(repository.store, specOf()).catch((error: unknown) => error);
+  expect(found).toMatchObject(isUsed ? { recipients } : UNKNOWN);
 });
 
 test.for([recordSpec, settleRetention])(
