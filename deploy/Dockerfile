@@ -67,6 +67,8 @@ COPY --from=program /program /app/program
 COPY --chmod=0755 deploy/etcd-ops.sh /usr/local/bin/etcd-ops
 COPY --chmod=0755 deploy/ready.sh /usr/local/bin/etcd-ops-ready
 COPY --chmod=0755 deploy/compose/image deploy/compose/console.yaml /app/compose/
+# The state directory has the changes that are not uploaded yet, so it must outlive the container.
+VOLUME /state
 USER node
 WORKDIR /state
 EXPOSE 9100

@@ -104,6 +104,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/daemon/src/backlog',
         'backlog-check judge-backlog drain-backlog compare-backlog compare-digests read-backlog discard-backlog',
+        'delete-stored-backlogs',
       ),
       'packages/daemon/src/standby/find-lack.ts',
       ...inFolder('packages/daemon/src/run', 'private-store set-aside lasting-daemon unreadable-fence attend-fences'),
@@ -113,6 +114,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/daemon/src/{backlog,standby}/*.test.ts',
       'packages/daemon/src/run/{private-store,lasting-daemon,unreadable-fence.quick}.test.ts',
     ],
+  },
+  'state-directory': {
+    files: inFolder('packages/daemon/src/run', 'move-state claim-state-dir state-owner'),
+    tests: ['packages/daemon/src/run/{claim-state-dir,move-state.slow}.test.ts'],
   },
   flushing: {
     files: [

@@ -336,7 +336,7 @@ export {
   type Shortage,
 } from './disk/disk-reserve.ts';
 export { allocatedBytes, registerCache } from './disk/cache-folders.ts';
-export { readDiskSpace } from './disk/disk-space.ts';
+export { isEphemeral, readDiskSpace } from './disk/disk-space.ts';
 export { describeShortage, isOutOfSpace, isOutOfSpaceFailure } from './disk/describe-shortage.ts';
 export { bytesBelowLimit, usePodLimits, type PodLimit, type PodLimits } from './disk/pod-limits.ts';
 export { Semaphore } from './base/semaphore.ts';

@@ -35,8 +35,10 @@ export { runOnceFromMajority } from './once/once-from-majority.ts';
 export { readDaemonRecord, registerDaemon, registeredDaemons, stoppedDaemons } from './run/daemon-register.ts';
 export { readFastClockMs } from './run/fast-clock.ts';
 export { readFenceProblems, readHostFilesProblems } from './run/host-problems.ts';
-export { finishStateMove } from './run/move-state.ts';
-export { isInStore, MOVE_NOTE, stateDirectory } from './run/state-directory.ts';
+export { claimStateDir, claimStateDirOf } from './run/claim-state-dir.ts';
+export { deleteStoredBacklogs } from './backlog/delete-stored-backlogs.ts';
+export { findStateDir } from './run/find-state-dir.ts';
+export { formerStateDir, isInStore, stateDirName, userStateRoot } from './run/state-directory.ts';
 export { readStateProblems } from './run/state-problems.ts';
 export { readSetAsideProblems } from './run/set-aside.ts';
 export { hasSetAside } from './run/set-aside-paths.ts';
@@ -64,7 +66,7 @@ export { sharedEndpoints } from './fleet/cluster-warnings.ts';
 export { clusterFileWarnings, settingsFileWarnings } from './fleet/file-warnings.ts';
 export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fleet-file.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
-export { defaultStateDir, natsOfFile } from './fleet/addresses-of-file.ts';
+export { natsOfFile, stateDirsOfFile } from './fleet/addresses-of-file.ts';
 
 // The clusters of a running fleet.
 export { applyFleet, connectForApply, recordApplyFailure, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';

@@ -19,36 +19,39 @@ export type HistoryOutcome = 'same' | 'other' | 'unknown';
 /**
  * Checks whether a member has the history that was backed up. Comparing cluster ids is not enough, because a cluster that is restored with
  * the same cluster token keeps its id. So this function watches from the captured revision, hashes that revision's events, and compares the
- * result with the recorded digest.
+ * result with the recorded digest. With `first`, the digest covers all revisions from that one on.
  */
 export async function compareHistory(
   member: EtcdMember,
-  { revision, digest: recorded }: HistoryPoint,
+  { revision, digest: recorded, first = revision }: HistoryPoint & { first?: number },
   { signal, timeoutMs }: { signal: AbortSignal; timeoutMs: number },
 ): Promise<HistoryOutcome> {
   // Revision 1 is the empty store, which has no events.
-  if (recorded === null || revision < 2) return 'unknown';
+  if (recorded === null || first < 2) return 'unknown';
   const settled = Promise.withResolvers<HistoryOutcome>();
   const digest = new RevisionDigest();
   const key = Buffer.alloc(TOMBSTONE_KEY_BYTES);
   let isRevisionComplete = false;
+  let [lastRevision, subrevision] = [0, 0];
   const watch = member.watch({
-    startRevision: revision,
+    startRevision: first,
     signal: AbortSignal.any([signal, responseTimeout(timeoutMs)]),
     sink: {
       created: (headerRevision) => {
         if (headerRevision < revision) settled.resolve('other');
       },
       row: (rowRevision, tombstone, value) => {
-        // Hash only the rows of `revision`, each with the key under which etcd stores it. The first later row shows that all were seen.
+        // Hash only the requested rows, each with the key under which etcd stores it. The first later row shows that all were seen.
         isRevisionComplete ||= rowRevision > revision;
-        if (isRevisionComplete || rowRevision < revision) return;
-        const keyBytes = writeRevisionKey(key, 0, rowRevision, digest.rowCount, tombstone);
+        if (isRevisionComplete || rowRevision < first) return;
+        subrevision = rowRevision === lastRevision ? subrevision + 1 : 0;
+        lastRevision = rowRevision;
+        const keyBytes = writeRevisionKey(key, 0, rowRevision, subrevision, tombstone);
         digest.update(key.subarray(0, keyBytes), value.view());
       },
       batch: (complete) => {
         // `complete` is false if the last revision continues in the next response.
-        isRevisionComplete ||= complete && digest.rowCount > 0;
+        isRevisionComplete ||= complete && lastRevision === revision;
         if (isRevisionComplete) watch.cancel();
       },
       progress: () => undefined,

@@ -1,4 +1,7 @@
 // Keeps tests away from the clusters, settings and credentials of the person who runs them.
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { TIMEOUT_FACTOR } from './real-timeouts.ts';
 
 /** Blocks the default ports, except in the isolated network of a test node, where any server on those ports belongs to the test. */
@@ -18,13 +21,28 @@ export const NO_METADATA_VARIABLES = {
   METADATA_SERVER_DETECTION: 'none',
 } as const;
 
+/**
+ * Creates the directory for the default state directories of a test run, and deletes it when the run ends. They do not collide, because
+ * each is named after its store.
+ */
+function makeStateHome(): string {
+  const home = mkdtempSync(join(tmpdir(), 'etcd-ops-state-'));
+  process.once('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 3 }));
+  const root = join(home, 'etcd-ops');
+  mkdirSync(root);
+  // Some tests run commands as another user.
+  for (const directory of [home, root]) chmodSync(directory, 0o1777);
+  // Files block these folders, so that a command in one test cannot discover the daemon or the recovery of another test.
+  for (const name of ['daemons', 'recoveries']) writeFileSync(join(root, name), '');
+  return home;
+}
+
 /** The environment variables of each process of the test runner. */
 export const ISOLATION_VARIABLES = {
   ETCD_OPS_SYSTEM_ROOT: '/nonexistent',
   // Reserve no disk space, so that errors and warnings do not depend on how full this machine's disk is.
   ETCD_OPS_DISK_RESERVE_BYTES: '0',
-  // Daemons cannot register in /dev/null, so a command in one test cannot discover the cluster of another test.
-  XDG_STATE_HOME: '/dev/null',
+  XDG_STATE_HOME: (process.env['ETCD_OPS_TEST_STATE_HOME'] ??= makeStateHome()),
   AZURE_TOKEN_CREDENTIALS: NO_METADATA_VARIABLES.AZURE_TOKEN_CREDENTIALS,
   METADATA_SERVER_DETECTION: NO_METADATA_VARIABLES.METADATA_SERVER_DETECTION,
 } as const;

@@ -21,6 +21,7 @@ import {
   type CliResult,
   type Daemon,
   type RunningCli,
+  defaultStateDir,
 } from '../fixture/index.ts';
 
 const PASSWORD = 'Marked-7f3a';
@@ -29,6 +30,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
   let scratch: TempDir;
   let etcd: TestEtcd;
   let daemon: Daemon;
+  let stateDir: string;
   let repository: string[];
 
   /** In an empty folder, as the user of the daemon. */
@@ -51,8 +53,8 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
     await etcdctl('put', '/a', 'one');
     repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
     const reach = ['--endpoints', etcd.endpoint, '--user', `root:${PASSWORD}`];
-    const stateDir = scratch.file('bak', '.etcd-ops', 'prod');
     const env = { XDG_STATE_HOME: scratch.file('state') };
+    stateDir = defaultStateDir({ storageProvider: 'Local', bucket: scratch.file('bak'), clusterName: 'prod' }, env);
     daemon = owned.use(await startDaemon([...repository, ...reach], { stateDir, cwd: scratch.file('empty'), env }));
   });
 
@@ -70,7 +72,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
       expect(exitCode, stderr).toBe(0);
       expect(stderr).toContain('etcd-ops: Cluster prod, known from the daemon of ');
     }
-    const asked = await run(['get', '/a', '--state-dir', scratch.file('bak', '.etcd-ops', 'prod')], alone());
+    const asked = await run(['get', '/a', '--state-dir', stateDir], alone());
     expect(asked.stdout, asked.stderr).toBe('/a\none\n');
   });
 

@@ -3,7 +3,7 @@ import type { LiveState, LiveValue, Timeline } from '@etcd-ops/http-api';
 import { eventually, findBinary, missingBinary, QUIET_SCHEDULE, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { connectTasks, Keys, startCli } from '../fixture/index.ts';
+import { connectTasks, defaultStateDir, Keys, startCli } from '../fixture/index.ts';
 import { phaseOf } from '../kubernetes/drill/cluster-state.ts';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import { findApiServer, NO_API_SERVER, startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
@@ -49,7 +49,10 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ defaults, clusters }));
   await using daemon = startCli(['up', '--config', scratch.file('clusters.yaml'), '--restore-root', scratch.path]);
   await daemon.printed('A full snapshot was stored');
-  await using tasks = await connectTasks({ stateDir: scratch.file('bak', '.etcd-ops', 'up') }, CLUSTER);
+  await using tasks = await connectTasks(
+    { stateDir: defaultStateDir({ storageProvider: 'Local', bucket: scratch.file('bak'), clusterName: 'up' }) },
+    CLUSTER,
+  );
   await using ui = await startUi('--bucket', store.bucket, '--allow-writes');
   const stored = async (): Promise<string> => {
     const revision = await keys.put(LONG_KEY, LONG_KEY);

@@ -3,7 +3,7 @@ import type { DescribedProblem } from '@etcd-ops/health';
 import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
 import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { Keys, runCli, runCliOk, startDaemon, type Daemon } from '../fixture/index.ts';
+import { Keys, Repository, runCli, runCliOk, startDaemon, type Daemon } from '../fixture/index.ts';
 
 /** Requests a task, and waits until an attempt is rejected. Returns a promise that resolves when a later attempt finishes the task. */
 async function refused({ tasks }: Daemon, kind: 'delta' | 'full'): Promise<{ ended: Promise<unknown> }> {
@@ -19,9 +19,10 @@ test('a daemon stores nothing in the empty folder that a lost mount leaves', ski
   await using scratch = tempDir();
   await using etcd = await startEtcd();
   const keys = new Keys(etcd);
-  const [bucket, disk, stateDir] = [scratch.file('mount'), scratch.file('disk'), scratch.file('state')];
+  const [bucket, disk] = [scratch.file('mount'), scratch.file('disk')];
+  const { stateDir } = new Repository(bucket);
   const repository = ['--bucket', bucket, '--cluster-name', 'prod'];
-  const flags = [...repository, '--state-dir', stateDir, '--endpoints', etcd.endpoint];
+  const flags = [...repository, '--endpoints', etcd.endpoint];
   const backupsThere = (): string[] =>
     readdirSync(bucket, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(db|delta)$/.test(name));
   const unmount = (): void => {
@@ -55,7 +56,7 @@ test('a daemon stores nothing in the empty folder that a lost mount leaves', ski
   await using daemon = await startDaemon(flags, { stateDir, withoutFull: true });
   await daemon.tasks.captured(await keys.put('after', 'anew'));
   await refused(daemon, 'delta');
-  const status = await runCli(['status', ...repository, '--state-dir', stateDir, '-o', 'json']);
+  const status = await runCli(['status', ...repository, '-o', 'json']);
   const [cluster] = (JSON.parse(status.stdout) as { clusters: { problems: DescribedProblem[] }[] }).clusters;
   expect([cluster!.problems.map(({ id }) => id), backupsThere()]).toEqual([['repository-gone'], []]);
   await runCliOk(['snapshot', '--once', ...flags]);

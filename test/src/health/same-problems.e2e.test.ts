@@ -6,7 +6,7 @@ import { backupStatus } from '@etcd-ops/operator';
 import { eventually, missingServers, skipFor, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { startWithUi, type RunningUi } from '../console/start-ui.ts';
-import { beforeSuite, Keys, runCli } from '../fixture/index.ts';
+import { beforeSuite, defaultStateDir, Keys, runCli } from '../fixture/index.ts';
 import { checkPage } from '../console/check-pages.ts';
 import { missingBrowser, openBrowser } from '../console/open-browser.ts';
 
@@ -35,7 +35,12 @@ describe('status, check, the console and the operator name the same problems', s
     daemon = owned.use(
       await startWithUi('snapshot', '--ui', ...where, ...endpoints, '--delta-snapshot-period', '500ms'),
     );
-    bus = owned.use(await connectToDaemon(scratch.file('store', '.etcd-ops', 'prod'), 'test'));
+    bus = owned.use(
+      await connectToDaemon(
+        defaultStateDir({ storageProvider: 'Local', bucket: scratch.file('store'), clusterName: 'prod' }),
+        'test',
+      ),
+    );
   });
 
   async function expectProblems(ids: readonly string[], reason: string): Promise<void> {

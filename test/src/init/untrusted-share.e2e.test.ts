@@ -15,42 +15,47 @@ function filesWithMark(folder: string): string[] {
     .filter((path) => readFileSync(path).includes(MARK));
 }
 
-test('init moves the state off a share, with a change that nothing else has', skipFor(missingServers()), async () => {
-  await using scratch = tempDir();
-  await using etcd = await startEtcd();
-  const [backups, host, keys] = [
-    new Repository(scratch.file('share')),
-    new UserShell(scratch.file('host')),
-    new Keys(etcd),
-  ];
-  const config = ['--config', configOf(host)];
-  const init = () =>
-    host.run(['init', '--yes', '--role', 'host', ...backups.flags, '--endpoints', etcd.endpoint, ...config]);
-  expect(await init()).toMatchObject({ exitCode: 0 });
-  expect(existsSync(backups.stateDir)).toBe(false);
+test(
+  'a daemon moves its state off a share, with a change that nothing else has',
+  skipFor(missingServers()),
+  async () => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd();
+    const [backups, host, keys] = [
+      new Repository(scratch.file('share')),
+      new UserShell(scratch.file('host')),
+      new Keys(etcd),
+    ];
+    const config = ['--config', configOf(host)];
+    const init = () =>
+      host.run(['init', '--yes', '--role', 'host', ...backups.flags, '--endpoints', etcd.endpoint, ...config]);
+    expect(await init()).toMatchObject({ exitCode: 0 });
+    const former = join(backups.bucket, '.etcd-ops', 'prod');
+    expect(existsSync(former)).toBe(false);
 
-  // The file of 0.6 has no state directory.
-  const [line, stateDir] = /^ +state-dir: (.*)\n/m.exec(readFileSync(configOf(host), 'utf8'))!;
-  writeFileSync(configOf(host), readFileSync(configOf(host), 'utf8').replace(line, ''));
-  rmSync(stateDir!, { recursive: true });
-  await using daemon = host.start(['snapshot', '--delta-snapshot-period', NEVER]);
-  await daemon.printed('capture-resumed');
-  expect(daemon.errors()).toContain('state-in-store');
-  expect((await host.run(['status'])).stderr).toContain('plain text');
-  expect(await init()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Restart the daemon to move') });
+    // The file of 0.6 has no state directory, and up to 0.11 the default was inside the store.
+    const [line, stateDir] = /^ +state-dir: (.*)\n/m.exec(readFileSync(configOf(host), 'utf8'))!;
+    writeFileSync(configOf(host), readFileSync(configOf(host), 'utf8').replace(line, ''));
+    rmSync(stateDir!, { recursive: true });
+    await using daemon = host.start(['snapshot', '--delta-snapshot-period', NEVER, '--state-dir', former]);
+    await daemon.printed('capture-resumed');
+    expect(daemon.errors()).toContain('state-in-store');
+    expect((await host.run(['status'])).stderr).toContain('plain text');
 
-  await keys.put('password', MARK);
-  await eventually(() => expect(filesWithMark(backups.stateDir)).not.toEqual([]));
-  await daemon.stop('SIGKILL');
-  await keys.put('password', 'another');
-  await keys.compact(3);
-  const moved = await init();
-  expect(moved.exitCode, moved.stderr).toBe(0);
-  expect(moved.stdout).not.toMatch(/plain text|Restart the daemon to move/);
-  expect(readdirSync(backups.bucket)).toEqual(['prod']);
-  expect(filesWithMark(backups.bucket)).toEqual([]);
-  expect((await host.run(['get', 'password', '--revision', '2'])).stdout).toContain(MARK);
-});
+    await keys.put('password', MARK);
+    await eventually(() => expect(filesWithMark(former)).not.toEqual([]));
+    await daemon.stop('SIGKILL');
+    await keys.put('password', 'another');
+    await keys.compact(3);
+    await using upgraded = host.start(['snapshot']);
+    await upgraded.printed('state-moved');
+    await backups.reaches(3);
+    expect((await host.run(['status'])).stderr).not.toContain('plain text');
+    expect(readdirSync(backups.bucket)).toEqual(['prod']);
+    expect(filesWithMark(backups.bucket)).toEqual([]);
+    expect((await host.run(['get', 'password', '--revision', '2'])).stdout).toContain(MARK);
+  },
+);
 
 test('a changed record decides nothing about an extra full', skipFor(missingServers()), async () => {
   await using scratch = tempDir();
@@ -83,7 +88,7 @@ test('a changed record decides nothing about an extra full', skipFor(missingServ
     [desk, { recipientsFile }],
     [blank, added],
   ] as const) {
-    expect(existsSync(backups.stateDir)).toBe(false);
+    expect(readdirSync(backups.bucket)).not.toContain('.etcd-ops');
     const { exitCode, stderr } = await takeFull(shell, { encryption });
     expect(exitCode, stderr).toBe(0);
     expect(await canOpenNewest(backups.store, 'prod', intruder)).toMatchObject({ opens: false });

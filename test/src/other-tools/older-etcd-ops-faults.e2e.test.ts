@@ -107,7 +107,7 @@ describe('the ten faults of the Go etcd-ops', skipFor(reason), () => {
     const compacted = await restored(flags, '--snapshot', key);
     const head = revisionOf(second);
     expect(await hashAt(compacted.db, head, head)).toEqual(await hashAt(second, head, head));
-    expect(readdirSync(join(bucket, '.etcd-ops', CLUSTER))).toEqual([]);
+    expect(readdirSync(bucket)).toEqual([CLUSTER]);
     const again = await runCli(['compact', ...flags]);
     expect(again.exitCode, again.stderr).toBe(3);
   });

@@ -31,6 +31,7 @@ import {
   type CliResult,
   type Daemon,
   type RunningCli,
+  defaultStateDir,
 } from '../fixture/index.ts';
 import { startRestorer } from '../fleet/run-services.ts';
 import { expectHealthy } from '../observe/expect-healthy.ts';
@@ -221,7 +222,13 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const dataDirPattern = join(scratch.path, '{name}.etcd');
     const again = ['quorum', '--initial-cluster', etcd.initialCluster, '--start-data-dir', dataDirPattern];
     const record = async (): Promise<string> =>
-      await readFile(join(scratch.file('bak'), '.etcd-ops', 'prod', 'recover-quorum.json'), 'utf8').catch(() => '');
+      await readFile(
+        join(
+          defaultStateDir({ storageProvider: 'Local', bucket: scratch.file('bak'), clusterName: 'prod' }),
+          'recover-quorum.json',
+        ),
+        'utf8',
+      ).catch(() => '');
     // Before the restorers have accepted the requests, and after it. The record has their ids only until they are done.
     for (const step of [/"attempt"/, /"ids"|"startRevision"/]) {
       await killWhen(again, async () => step.test(await record()));

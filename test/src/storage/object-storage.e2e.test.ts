@@ -12,8 +12,10 @@ import {
   tempDir,
   type TempDir,
   type TestEtcd,
+  eventually,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
+import { registeredDaemons } from '@etcd-ops/daemon';
 import { beforeSuite, connectTasks, Keys, WRAPPER, type CliResult, type StoredKey } from '../fixture/index.ts';
 
 const BUCKET = 'bak-bucket';
@@ -112,10 +114,12 @@ describe.each(SERVICES)('the commands of the older README, with $provider', skip
       `./bin/etcd-ops snapshot --storage-provider ${service.spelling} --bucket ${BUCKET} --cluster-name prod-etcd-bak  --enable-compression true ${service.flags}`,
     );
     try {
-      await using tasks = await connectTasks(
-        { stateDir: scratch.file('.etcd-ops', BUCKET, 'prod-etcd-bak') },
-        'prod-etcd-bak',
-      );
+      const stateDir = await eventually(() => {
+        const [daemon] = registeredDaemons({ XDG_STATE_HOME: scratch.file('state') });
+        expect(daemon?.stateDir).toMatch(/\/state\/etcd-ops\/[^/]+\/prod-etcd-bak$/);
+        return daemon!.stateDir;
+      });
+      await using tasks = await connectTasks({ stateDir }, 'prod-etcd-bak');
       await tasks.done('full');
       const keys = new Keys(etcd);
       for (let index = 0; index < 30; index++) await keys.put(`key-${index % 7}`, `value-${index}`);
@@ -137,6 +141,7 @@ describe.each(SERVICES)('the commands of the older README, with $provider', skip
         ...process.env,
         ...QUIET_VARIABLES,
         ETCD_OPS_ENDPOINTS: etcd.endpoint,
+        XDG_STATE_HOME: scratch.file('state'),
       },
     });
     let [stdout, stderr] = ['', ''];
@@ -195,7 +200,7 @@ describe.each(SERVICES)('the commands of the older README, with $provider', skip
     const { secret } = storage;
     expect(told.filter((text) => text.includes(secret))).toEqual([]);
     expect(storage.keys().filter((key) => storage.body(key).includes(secret))).toEqual([]);
-    const state = scratch.file('.etcd-ops');
+    const state = scratch.file('state');
     const files = readdirSync(state, { recursive: true, encoding: 'utf8' }).map((name) => join(state, name));
     const plain = files.filter((path) => statSync(path).isFile());
     expect(plain.length).toBeGreaterThan(0);

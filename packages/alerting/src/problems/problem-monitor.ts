@@ -143,7 +143,7 @@ export class ProblemMonitor {
       invariantGauge.reset();
       // A standby may have read the repository minutes ago. If a problem was observed since then, trust the problem over that old data.
       const trustsStandbyReading = findings.every(({ problem }) =>
-        ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
+        ['disk-low', 'etcd-disk-low', 'nats-set-aside', 'state-not-moved'].includes(problem.id),
       );
       const standbyInvariants = trustsStandbyReading ? standbyReading?.invariants : undefined;
       for (const [cluster, states] of invariants ?? standbyInvariants ?? []) {

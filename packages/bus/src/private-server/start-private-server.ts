@@ -91,7 +91,14 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
     if (child?.running === true) await child.terminate(STOP_TIMEOUT_MS);
     await lock?.release();
     if (error instanceof EtcdOpsError) throw error;
-    throw new EtcdOpsError('DISK_FAILED', { message: `Preparing ${stateDir}: ${describeError(error)}`, cause: error });
+    throw new EtcdOpsError('DISK_FAILED', {
+      message: `Preparing ${stateDir}: ${describeError(error)}`,
+      cause: error,
+      remedy: {
+        en: 'Check the permissions and the free space of that directory, or pass another one with --state-dir.',
+        zh: '请检查该目录的权限和剩余空间，或用 --state-dir 指定其他目录。',
+      },
+    });
   }
 }
 

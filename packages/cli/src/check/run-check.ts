@@ -11,7 +11,7 @@ import { judgeDisk, readHostDisk, type DescribedProblem, type HealthFacts, type 
 import { databaseBytes, describeEtcd } from '@etcd-ops/health/members';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, renderOn } from '@etcd-ops/core';
-import { readDaemonRecord, readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
+import { readDaemonRecord, readFastClockMs, findStateDir } from '@etcd-ops/daemon';
 import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { etcdSpecOf, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -77,7 +77,7 @@ async function runChecks(options: CheckOptions, signal: AbortSignal): Promise<Ch
   // With --store-as-of, the bucket is read-only, and changes to the bucket after that time are expected.
   const readsCurrentState = options.storeAsOf === undefined;
   // `stateDir` is where a daemon of this cluster is looked for. `ownStateDir` prefers the directory in the configuration file.
-  const stateDir = options.stateDir ?? stateDirectory(options);
+  const stateDir = options.stateDir ?? findStateDir(options);
   const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
   return await checkCluster({
     cluster: options.clusterName,

@@ -6,7 +6,7 @@ import {
   natsOptionsOf,
   readDaemonRecord,
   registeredDaemons,
-  stateDirectory,
+  findStateDir,
   stoppedDaemons,
   UnflushedMark,
 } from '@etcd-ops/daemon';
@@ -44,10 +44,10 @@ async function findLocalDaemon(options: Options, { environment, service }: Host)
   const hasBacklog = (stateDir: string): boolean =>
     new UnflushedMark(stateDir, String(options['clusterName'])).read() !== undefined;
   const usual = [
-    (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions),
+    (options['stateDir'] as string | undefined) ?? findStateDir(options as RepositoryOptions, { environment }),
     (options['daemonStateDir'] as string | undefined) ?? service.state,
     service.state,
-    stateDirectory(options as RepositoryOptions, service.state),
+    findStateDir(options as RepositoryOptions, { serviceState: service.state }),
     // The installed service runs as a user of its own, whose home is the service's state folder.
     ...[environment, { HOME: service.state }].flatMap(stoppedDaemons).map(({ stateDir }) => stateDir),
   ];

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
+import { readFleetFile, findStateDir } from '@etcd-ops/daemon';
 import { COMMANDS } from '../commands/command-list.ts';
 import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
@@ -34,7 +34,9 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const name = String(options['clusterName']);
   const isLocal = options['storageProvider'] === 'Local';
   if (isLocal && !containsRepository(String(options['bucket']), name)) return [];
-  const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
+  const stateDir =
+    (options['stateDir'] as string | undefined) ??
+    findStateDir(options as RepositoryOptions, { serviceState: state, environment });
   // The flags for server-side encryption become the field `configuredSse`. The remaining flags locate the store.
   const {
     clusterName: _,

@@ -10,7 +10,7 @@ import type { Call, CallOptions } from '../options/call.ts';
 /** A cluster that a daemon, the installed service or a fleet backs up. Its settings fill in the options that the user omitted. */
 export interface KnownCluster {
   name: string;
-  /** Where the cluster was found, such as "the daemon of /var/backups/etcd/.etcd-ops/prod". */
+  /** Where the cluster was found, such as "the daemon of /var/lib/etcd-ops/up". */
   source: LocalizedText;
   /** The flags of the store. */
   store: Options;

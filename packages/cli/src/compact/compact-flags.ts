@@ -30,7 +30,7 @@ export const compactFlags = {
   allowOlder: boolean(OLDER_WILL_DO),
   tempDir: directory({
     aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
-    defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
+    defaultText: { en: "the system's temporary directory", zh: '系统临时目录' },
     en: 'temporary directory; needs free space of twice the database size',
     zh: '临时目录所在位置；需要两倍数据库大小的空间',
   }),

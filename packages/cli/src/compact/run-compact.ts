@@ -1,6 +1,5 @@
 import { applyCompaction, planCompaction, type CompactResult } from '@etcd-ops/actions/compact';
 import { completeHostFiles, paced, readInventory, type Warning } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
 import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { choosePacking } from '../store/choose-packing.ts';
@@ -35,18 +34,10 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const context = { store, inventory, identities, nowMs: Date.now(), signal };
   const planned = await planCompaction(options, context);
   const result = await withProgress(options.progress, (onProgress) =>
-    paced(() =>
-      applyCompaction(planned, { ...context, packing, scratchRoot: scratchRoot(options), startedMs, onProgress }),
-    ),
+    paced(() => applyCompaction(planned, { ...context, packing, scratchRoot: options.tempDir, startedMs, onProgress })),
   );
   if (options.output === 'json') emitJson(result);
   else emitTable(result, planned.plan.warnings);
-}
-
-/** Chooses the temporary directory. For a local store it is on the same file system, so that the new snapshot is renamed, not copied. */
-function scratchRoot(options: CompactOptions): string | undefined {
-  const local = options.storageProvider.toLowerCase() === 'local';
-  return options.tempDir ?? (local ? stateDirectory(options) : undefined);
 }
 
 function emitTable(result: CompactResult, warnings: readonly Warning[]): void {

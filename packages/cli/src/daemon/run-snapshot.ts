@@ -7,8 +7,9 @@ import {
   ALONE,
   announceDefaultStorage,
   checkEtcd,
+  claimStateDirOf,
   DaemonMonitor,
-  finishStateMove,
+  deleteStoredBacklogs,
   HostFilesAlert,
   HostFilesBackup,
   natsAccess,
@@ -17,7 +18,6 @@ import {
   runOnceFromMajority,
   runUntilSignal,
   runWhenElected,
-  stateDirectory,
   warnOfPlainText,
   warnOfV2Keys,
   type Daemon,
@@ -54,7 +54,19 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     forPeople: options.verbose === true || options.logLevel !== undefined ? undefined : terminalLanguage(),
     stream: isInteractive ? progressLine.aside() : process.stderr,
   });
-  const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
+  const nats = natsAccess(options);
+  const isStandby = options.standby;
+  const register = (stateDir: string): void =>
+    registerDaemon(
+      { stateDir, clusters: [cluster], isStandby, config, nats, identityFiles: options.identityFile },
+      processEnvironment(),
+    );
+  const stateDir = await claimStateDirOf(cluster, {
+    ...options,
+    given: options.stateDir,
+    logger,
+    ...(once ? { role: 'once' } : { role: isStandby ? 'standby' : 'daemon', register }),
+  });
   warnOfPlainText(cluster, logger);
   // This check runs in the background. Only --once waits for it, at the end.
   const v2Check = warnOfV2Keys(cluster, logger);
@@ -69,7 +81,6 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     fenceFiles: new FenceFiles(stateDir, cluster),
   });
   const http = parseAddress(options.http);
-  const nats = natsAccess(options);
   if (once) {
     // The check for outdated encryption keys is skipped with --allow-stale. That flag is meant for a cluster that has lost its quorum,
     // where it is urgent to get any backup at all.
@@ -91,6 +102,13 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
       throw error;
     });
     emitFull(cluster, { summary: full.summary, hostFiles: files }, outputOptions);
+    await deleteStoredBacklogs({
+      stateDir,
+      clusters: () => [cluster],
+      identities: async () => identities,
+      logger,
+      signal: cancel.signal,
+    });
     return await v2Check;
   }
   // The rest of this function runs the daemon.
@@ -111,11 +129,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
   // `follow` runs in the background, and uploads the files of this host next to each new full snapshot.
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
-  const isStandby = options.standby;
-  registerDaemon(
-    { stateDir, clusters: [cluster], isStandby, config, nats, identityFiles: options.identityFile },
-    processEnvironment(),
-  );
+  register(stateDir);
   await using monitor = new DaemonMonitor({
     cluster,
     isStandby,
@@ -123,6 +137,8 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     notifications,
     logger,
     nats,
+    identityFiles: options.identityFile,
+    identityCommand: options.identityCommand,
     reach: daemonReach(cluster, identities !== undefined),
   });
   // `limitStop` sets a deadline for the shutdown.

@@ -35,8 +35,8 @@ export const backupSettingFlags = {
   stateDir: directory({
     section: 'daemon',
     defaultText: {
-      en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for object storage',
-      zh: '<bucket>/.etcd-ops/<cluster>；对象存储为 .etcd-ops/<bucket>/<cluster>',
+      en: 'etcd-ops/<store>/<cluster> in XDG_STATE_HOME or ~/.local/state',
+      zh: 'XDG_STATE_HOME 或 ~/.local/state 下的 etcd-ops/<store>/<cluster>',
     },
     en: 'data directory of the built-in NATS server',
     zh: '内置 NATS 的数据目录',

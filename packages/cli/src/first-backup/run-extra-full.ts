@@ -1,9 +1,10 @@
 import { pinFull, takeFull } from '@etcd-ops/actions/backup';
 import { readSummary, type ClusterSpec } from '@etcd-ops/bus';
 import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
-import { connectRequests, finishStateMove, HostFilesBackup, stateDirectory, takeFullHere } from '@etcd-ops/daemon';
+import { connectRequests, claimStateDirOf, HostFilesBackup, takeFullHere } from '@etcd-ops/daemon';
 import { FenceFiles } from '@etcd-ops/writer';
 import { createLogger, missingKeys } from '@etcd-ops/service-kit';
+import { terminalLanguage } from '@etcd-ops/texts';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { emitFull, type BackupResult } from '../daemon/emit-full.ts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
@@ -92,8 +93,23 @@ async function takeHere(
   if (pinning !== undefined) await requireFreeName(store, pinning);
   const isBackupCommand = options.likeDaemon !== true;
   if (isBackupCommand) await requireOwnEtcd(store, options);
-  const stateDir = await finishStateMove(options.stateDir ?? stateDirectory(options), cluster.store);
   const logger = createLogger({ level: options.logLevel ?? 'silent', name: 'etcd-ops', stream: process.stderr });
+  const stateDir = await claimStateDirOf(cluster, {
+    ...options,
+    given: options.stateDir,
+    role: 'once',
+    // A state directory that could not be moved is reported even without --log-level.
+    logger:
+      options.logLevel === undefined
+        ? createLogger({
+            level: 'warn',
+            name: 'etcd-ops',
+            pretty: true,
+            forPeople: terminalLanguage(),
+            stream: process.stderr,
+          })
+        : logger,
+  });
   const identities = await identitiesOf(options);
   const context = { cluster, identities, logger, fenceFiles: new FenceFiles(stateDir, cluster) };
   using hostFiles = isBackupCommand ? await HostFilesBackup.open(options, context) : undefined;

@@ -92,8 +92,8 @@ export const clusterFlags = {
     en: 'state directory of the daemon',
     zh: '守护进程的状态目录',
     defaultText: {
-      en: '<bucket>/.etcd-ops/up, or else the state directory of `snapshot`',
-      zh: '<bucket>/.etcd-ops/up，否则为 `snapshot` 的状态目录',
+      en: '~/.local/state/etcd-ops/<store>/up, or else the state directory of `snapshot`',
+      zh: '~/.local/state/etcd-ops/<store>/up，否则为 `snapshot` 的状态目录',
     },
   }),
   ...runningNatsFlags,

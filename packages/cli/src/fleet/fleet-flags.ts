@@ -38,7 +38,7 @@ export const fleetFlags = {
     section: 'daemon',
     en: 'state directory of the daemon',
     zh: '守护进程的状态目录',
-    defaultText: { en: '<bucket>/.etcd-ops/up', zh: '<bucket>/.etcd-ops/up' },
+    defaultText: { en: '~/.local/state/etcd-ops/<store>/up', zh: '~/.local/state/etcd-ops/<store>/up' },
   }),
   ...runningNatsFlags,
   ...natsOpsFlags,

@@ -13,7 +13,7 @@ import {
   restorableRanges,
   type ErrorCode,
 } from '@etcd-ops/core';
-import { natsAccess, stateDirectory } from '@etcd-ops/daemon';
+import { natsAccess, findStateDir } from '@etcd-ops/daemon';
 import { ORIGINAL_BOOT_MS } from '@etcd-ops/writer';
 import type { ServiceHealth } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
@@ -53,7 +53,7 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
   const options = parseSettings(plan.draft.values);
   // A daemon that listens on all addresses (`:2112`, `0.0.0.0:2112` or `[::]:2112`) is reached at the loopback address.
   const url = `http://${options.http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
-  const stateDir = options.stateDir ?? stateDirectory(options, SERVICE_FOLDERS.state);
+  const stateDir = options.stateDir ?? findStateDir(options, { serviceState: SERVICE_FOLDERS.state });
   const address = { nats: natsAccess(options), stateDir, cluster: plan.name };
   // The returned function throws if the service has stopped.
   const requireRunning = startService();

@@ -24,7 +24,7 @@ import { planCopies, type FileCopy } from './service-files.ts';
 import { locateIdentityCommand, refuseHiddenPaths } from './service-paths.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import type { HostSecrets } from '../store/host-secrets.ts';
-import { chooseStateDir } from './choose-state-dir.ts';
+import { withStateDir } from './choose-state-dir.ts';
 import { chooseOffsite } from './choose-offsite.ts';
 import { planTakeover } from './claim-offsite.ts';
 import { planMove } from './plan-move.ts';
@@ -38,8 +38,6 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   removesWebhook?: boolean;
   /** This host has a key, but the key cannot decrypt the newest backup. */
   isLockedOut?: boolean;
-  /** The existing state directory inside the backup directory, if it has to be moved out. */
-  earlierStateDir?: string | undefined;
   offsite?: DestinationSpec | undefined;
   /** The receipts that this host writes to take over an off-site copy. The map's keys are object keys in the primary store. */
   takeover?: ReadonlyMap<string, CopyReceipt>;
@@ -89,7 +87,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
     });
   }
   // A workstation only reads backups, so it needs no daemon settings.
-  if (chosen.etcd === undefined) return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
+  if (chosen.etcd === undefined) return await withStateDir(context, plan);
 
   const isMove = await planMove(context, chosen, installed !== undefined);
   plan.takeover = await planTakeover(context, { ...plan, isMove });
@@ -114,7 +112,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   // The rest of the plan concerns the systemd service.
   if (packaged === undefined) {
     warnOfUnsavedVariables(context);
-    return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
+    return await withStateDir(context, plan);
   }
   if (plan.hostFiles.length > 0) {
     planSealedFiles(draft);
@@ -124,7 +122,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   const isStarted = given.startService && (given.plan || (await ask.yesOrNo(question, true)) !== false);
   plan.service = { ...packaged, isStarted, copies: planCopies(draft, packaged, environment) };
   refuseHiddenPaths(context, plan);
-  return { ...plan, earlierStateDir: await chooseStateDir(context, plan) };
+  return await withStateDir(context, plan);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readConnectionFile } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir } from '@etcd-ops/daemon';
 import { shellLine } from '@etcd-ops/texts';
 import { flagName } from '../options/define-command.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
@@ -31,7 +31,8 @@ export async function planMove(
   const isOtherServer = stored === undefined && draft.earlier.get('storeEndpoint')?.[0] !== draft.get('storeEndpoint');
   if (former.clusterName !== name || (oldLocation === newLocation && !isOtherServer)) return false;
 
-  const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
+  const stateDir =
+    draft.get('stateDir') ?? findStateDir(former, hasService ? { serviceState: SERVICE_FOLDERS.state } : {});
   // Keep using the old state directory, although the default path of the state directory depends on the bucket. While the new bucket is
   // empty, only the state directory records which timeline the daemon is writing.
   if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);

@@ -35,7 +35,6 @@ const EN = {
     heartbeat: 'heartbeat',
     notifyCommand: 'alert command',
     file: 'settings',
-    moves: 'moved state',
     copies: 'copied files',
     variables: 'environment',
     service: 'service',
@@ -94,7 +93,6 @@ const TEXTS: Record<Language, typeof EN> = {
       heartbeat: '心跳',
       notifyCommand: '告警命令',
       file: '设置',
-      moves: '迁移状态',
       copies: '复制的文件',
       variables: '环境变量',
       service: '服务',
@@ -147,7 +145,7 @@ const LOCATION_SETTINGS = [
 
 /** Renders the table that shows what `init` is going to set up. */
 export function renderPlan(
-  { name, draft, etcd, container, service, earlierStateDir, storeSpec }: InitPlan,
+  { name, draft, etcd, container, service, storeSpec }: InitPlan,
   result: InitResult,
   language: Language,
 ): string {
@@ -198,7 +196,6 @@ export function renderPlan(
       ...rows(labels.credentials, [result.offsiteBucket && credentials('offsite')]),
       ...(hostRows ?? []),
       [labels.file, draft.path],
-      ...rows(labels.moves, [earlierStateDir && `${earlierStateDir} -> ${draft.get('stateDir')}`]),
       ...rows(labels.copies, service?.copies.map(({ original }) => original) ?? []),
       // Only the names are shown, because a proxy URL can contain a password.
       ...rows(labels.variables, [variables.length > 0 ? `${variables.join(', ')} -> ${VARIABLES_FILE}` : undefined]),

@@ -10,7 +10,6 @@ import {
   writeFileAtomic,
 } from '@etcd-ops/core';
 import { RECOVERY_KEY_LINK } from '../recover/recovery-key.ts';
-import { requestStateMove } from './choose-state-dir.ts';
 import { claimCluster, ClaimLost } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -27,7 +26,6 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
   try {
     await writeRecoveryKey(plan, context.environment);
     if (plan.isUnclaimed) await claimCluster(plan, context);
-    await requestStateMove(plan);
     await writeSettings(plan, context);
     if (plan.etcd !== undefined) {
       context.warnings.push(...(await recordDisks(plan.draft.path, plan.etcd.members, plan.service)));

@@ -16,7 +16,7 @@ import {
   type StartFiles,
 } from '@etcd-ops/actions/start-files';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir } from '@etcd-ops/daemon';
 import { ownText, shellLine, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -93,7 +93,7 @@ async function takeFullSnapshot(
   const { runBackup } = await import('../first-backup/run-backup.ts');
   const { clusterName = spec?.name ?? DEFAULT_CLUSTER } = options;
   const namedOptions = { ...options, clusterName };
-  const stateDir = options.stateDir ?? stateDirectory(namedOptions);
+  const stateDir = options.stateDir ?? findStateDir(namedOptions);
   if (spec !== undefined) return await runBackup(spec, wanted, { ...options, stateDir }, signal);
   // A cluster that was given by its endpoints has no spec, so one is built from the flags.
   const { clusterToChange } = await import('../first-backup/cluster-to-change.ts');

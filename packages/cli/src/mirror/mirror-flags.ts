@@ -71,7 +71,7 @@ export const mirrorCommandFlags = {
   ...cacheFlags,
   stateDir: directory({
     section: 'daemon',
-    defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
+    defaultText: { en: '~/.local/state/etcd-ops/<store>/<cluster>', zh: '~/.local/state/etcd-ops/<store>/<cluster>' },
     en: 'state directory of the daemon that backs up the source',
     zh: '备份源集群的守护进程的状态目录',
   }),

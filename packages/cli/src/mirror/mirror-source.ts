@@ -1,7 +1,7 @@
 import type { MirrorSource } from '@etcd-ops/actions/mirror';
 import { lastEvent } from '@etcd-ops/bus';
 import { systemClock } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir } from '@etcd-ops/daemon';
 import { FOREGROUND_SHARE } from '@etcd-ops/etcd-client/mirror-records';
 import { ComparedCluster, LiveSource, RepositorySource } from '@etcd-ops/mirror';
 import { openRepository } from '../moments/open-repository.ts';
@@ -68,7 +68,7 @@ function sourceFromBackups(options: MirrorCommandOptions, { opened, line, signal
     async liveHead() {
       // The newest revision is the end of the daemon's event stream. It is unknown if NATS is not used or is unreachable.
       if (options.fromRepository) return undefined;
-      await using events = new EventSource(options, options.stateDir ?? stateDirectory(options));
+      await using events = new EventSource(options, options.stateDir ?? findStateDir(options));
       const bus = await events.bus().catch(() => undefined);
       const newestEvent = bus && (await lastEvent(bus, options.clusterName).catch(() => undefined));
       return newestEvent && { timeline: newestEvent.timeline, revision: newestEvent.last };

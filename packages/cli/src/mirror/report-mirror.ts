@@ -1,6 +1,6 @@
 import { lastEvent, mirrorKey, mirrorReports, type Bus, type MirrorReport } from '@etcd-ops/bus';
 import { isEtcdOpsError, repeatEvery } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir } from '@etcd-ops/daemon';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { readCompared, type Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
 import type { MirrorMetrics } from '@etcd-ops/mirror';
@@ -107,7 +107,7 @@ export class MirrorReporter {
  * keep causing a warning.
  */
 export async function forgetMirror(options: MirrorCommandOptions, name: string): Promise<void> {
-  await using source = new EventSource(options, options.stateDir ?? stateDirectory(options));
+  await using source = new EventSource(options, options.stateDir ?? findStateDir(options));
   await removeReport({ events: async () => await source.bus(), cluster: options.clusterName, name });
 }
 

@@ -22,7 +22,7 @@ import { mappingOf, openSource, openTarget } from './open-target.ts';
 import { emitMirrored } from './show-mirror.ts';
 import { MirrorReporter, type ReportedMirror } from './report-mirror.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
-import { parseAddress, stateDirectory } from '@etcd-ops/daemon';
+import { parseAddress, findStateDir } from '@etcd-ops/daemon';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 type BackgroundTaskOptions = Omit<ReportedMirror, 'signal' | 'checkpoint'> &
@@ -82,7 +82,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const events =
     options.fromRepository || options.fromCluster
       ? undefined
-      : new EventSource(options, options.stateDir ?? stateDirectory(options));
+      : new EventSource(options, options.stateDir ?? findStateDir(options));
   if (events !== undefined) opened.use(events);
   // The source is either the backups (`repository`, `backups`) or, with --from-cluster, the live etcd (`sourceKeys`, `live`).
   const mapping = mappingOf(options);

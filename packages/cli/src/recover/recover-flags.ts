@@ -190,7 +190,7 @@ export const recoverFlags = {
   storeAsOf: { ...forQuorum(asOfFlags.storeAsOf), section: 'store', conflicts: [] },
   stateDir: directory({
     section: 'daemon',
-    defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
+    defaultText: { en: '~/.local/state/etcd-ops/<store>/<cluster>', zh: '~/.local/state/etcd-ops/<store>/<cluster>' },
     en: 'state directory of the daemon',
     zh: '守护进程的状态目录',
   }),

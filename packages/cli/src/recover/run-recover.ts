@@ -1,7 +1,7 @@
 import { readAccessWithRecord } from '@etcd-ops/health/members';
 import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir } from '@etcd-ops/daemon';
 import { workingFor } from '@etcd-ops/core';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent } from '../members/member-events.ts';
@@ -25,7 +25,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
   const { signal } = cancel;
   await using target = await clusterToChange(given);
   const { cluster, options } = target;
-  const stateDir = options.stateDir ?? stateDirectory(options);
+  const stateDir = options.stateDir ?? findStateDir(options);
   const context: Recovery['context'] = {
     access: await readAccessWithRecord(cluster, (location) => openGivenStore(location, options)),
     clusterName: options.clusterName,

@@ -24,7 +24,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { fixedMoment, planElsewhere, type Removal } from './cutoff-elsewhere.ts';
 import { describeReason } from './gc-texts.ts';
 import { countObjects } from './report-gc.ts';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir } from '@etcd-ops/daemon';
 
 /** A location that contains, or may contain, data from before the cutoff of `gc --before`. */
 export interface OldDataLocation {
@@ -262,7 +262,7 @@ function uncertainChanges({ cutoff: { revision, timeline, uncertainTo }, scope }
 }
 
 function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: SearchContext): OldDataLocation[] {
-  const natsDir = join(options.stateDir ?? stateDirectory(options), 'nats');
+  const natsDir = join(options.stateDir ?? findStateDir(options), 'nats');
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   // If etcd is on a newer timeline, the cutoff's revision does not apply to it, so the newest full snapshot's revision is suggested.
   const revision = fulls.at(-1)?.timeline === cutoff.timeline ? cutoff.revision : fulls.at(-1)?.revision;

@@ -18,10 +18,12 @@ export async function findHostProblems(
     return [...(await readStateProblems(stateDir)), ...(await findEditedFile(ownStateDir, cluster))];
   }
   const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
-  const problems =
-    spec === undefined
-      ? []
-      : [...(await readStateProblems(stateDir)), ...(await findInactiveDaemonProblems(spec, backups, stateDir))];
+  // A directory that only one-off backups use has no record of a daemon.
+  const isOwn = spec !== undefined || readDaemonRecord(stateDir) === undefined;
+  const problems = [
+    ...(isOwn ? await readStateProblems(stateDir) : []),
+    ...(spec === undefined ? [] : await findInactiveDaemonProblems(spec, backups, stateDir)),
+  ];
   // If the lease is held, another daemon is active, so this host's daemon should be running as a standby.
   if (lease?.state !== 'held') return problems;
   return [

@@ -31,7 +31,7 @@ import { readHostRecovery } from '@etcd-ops/health/recovery';
 import type { ClusterSpec, StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
+import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, findStateDir } from '@etcd-ops/daemon';
 import type { Language, LocalizedText } from '@etcd-ops/texts';
 import { findRetention } from '@etcd-ops/actions/retention';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
@@ -84,7 +84,7 @@ export async function readStatus(
   options: StatusOptions,
   { language, tell, acceptsUnused = false }: Pick<StatusContext, 'language' | 'tell'> & { acceptsUnused?: boolean },
 ): Promise<StatusReading> {
-  const stateDir = options.stateDir ?? stateDirectory(options);
+  const stateDir = options.stateDir ?? findStateDir(options);
   const nats = natsAccess(requestOptions(options));
   const isFleet = nats !== undefined;
   // The services are queried before the repository is read. That way, every backup that they report is already in the repository's listing.

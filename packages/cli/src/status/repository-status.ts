@@ -27,7 +27,7 @@ import {
   type Lease,
 } from '@etcd-ops/health';
 import { unstoredWarnings } from '@etcd-ops/actions/moment';
-import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
+import { readFastClockMs, findStateDir } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { identitiesOf } from '../options/packing-options.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
@@ -110,7 +110,7 @@ export async function readRepository(
 ): Promise<RepositoryReading> {
   const { clusterName: cluster } = options;
   // Writer records are dated by the store's clock, so a running daemon's record could seem expired on a host whose clock is ahead.
-  const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
+  const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? findStateDir(options));
   await using opened = new AsyncDisposableStack();
   const read = await orError(async () => {
     const location = spec ?? storeSpec(options);

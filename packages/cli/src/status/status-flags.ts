@@ -14,7 +14,7 @@ export const statusFlags = {
   stateDir: directory({
     en: 'state directory of the daemon',
     zh: '守护进程的状态目录',
-    defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
+    defaultText: { en: '~/.local/state/etcd-ops/<store>/<cluster>', zh: '~/.local/state/etcd-ops/<store>/<cluster>' },
   }),
   ...repositoryFlags,
   ...asOfFlags,

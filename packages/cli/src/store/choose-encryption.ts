@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, readClusterRecord, readRecipients, type ObjectStore } from '@etcd-ops/core';
-import { isInStore, stateDirectory } from '@etcd-ops/daemon';
+import { findStateDir, isInStore } from '@etcd-ops/daemon';
 import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
 import { confirmRecipients, ignoredRecipients, recipientsInUse, unconfirmedRecipients } from './confirm-recipients.ts';
@@ -24,7 +24,7 @@ export async function chooseEncryption(
   storedSpec: ClusterSpec | undefined,
   options: EncryptionOptions,
 ): Promise<ClusterSpec['encryption']> {
-  const { clusterName: cluster, stateDir = stateDirectory(options) } = options;
+  const { clusterName: cluster, stateDir = findStateDir(options) } = options;
   const { recipients: listed = [], recipientsFile } = storedSpec?.encryption ?? {};
   // A state directory inside the store is ignored, because anyone who can write to the store could forge it.
   const specs = isInStore(stateDir, storeSpec(options)) ? [] : specsOfStateDir(stateDir);

@@ -9,14 +9,15 @@ import {
   ALONE,
   announceDefaultStorage,
   changedSettings,
+  claimStateDir,
   DaemonMonitor,
-  defaultStateDir,
   followFile,
   natsAccess,
   natsOfFile,
   parseAddress,
   readFleetFile,
   registerDaemon,
+  stateDirsOfFile,
   runUntilSignal,
   warnOfLocalStores,
   warnOfPlainText,
@@ -53,10 +54,27 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   using _announcement = announceDefaultStorage(clusters, logger);
   const identityOptions = identityOptionsOf(options, fleet);
   await identitiesAtStart(identityOptions, logger);
-  const stateDir = options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet);
-  registerDaemon({ stateDir, clusters: fleet.clusters, nats, identityFiles }, processEnvironment());
+  const register = (stateDir: string): void =>
+    registerDaemon({ stateDir, clusters: fleet.clusters, nats, identityFiles }, processEnvironment());
+  const stateDir = await claimStateDir({
+    ...stateDirsOfFile(fleet, options.config),
+    given: options.stateDir ?? settings.stateDir,
+    clusters: fleet.clusters,
+    role: 'daemon',
+    logger,
+    register,
+  });
+  register(stateDir);
   // On this daemon's host, a suggested command needs only the cluster name to find the backups.
-  await using monitor = new DaemonMonitor({ stateDir, notifications: settings.notifications, logger, nats, reach: {} });
+  await using monitor = new DaemonMonitor({
+    stateDir,
+    notifications: settings.notifications,
+    logger,
+    nats,
+    identityFiles,
+    identityCommand: identityOptions.identityCommand,
+    reach: {},
+  });
   // Set a deadline for the shutdown.
   limitStop(logger);
   const daemon = await monitor.startDaemon({

@@ -24,8 +24,8 @@ export const upFlags = {
   stateDir: directory({
     section: 'daemon',
     defaultText: {
-      en: '`stateDir` in the configuration file, else <bucket>/.etcd-ops/up',
-      zh: '文件中的 stateDir，否则为 <bucket>/.etcd-ops/up',
+      en: '`stateDir` in the configuration file, else ~/.local/state/etcd-ops/<store>/up',
+      zh: '文件中的 stateDir，否则为 ~/.local/state/etcd-ops/<store>/up',
     },
     en: 'data directory of the private NATS server',
     zh: '内置 NATS 的数据目录',

@@ -1,4 +1,4 @@
-import type { Bus, ClusterSpec } from '@etcd-ops/bus';
+import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   isEtcdOpsError,
   lazily,
@@ -13,7 +13,7 @@ import {
   type TimelineInventory,
 } from '@etcd-ops/core';
 import { compareDigests } from './compare-digests.ts';
-import { readRuns, rowsFrom, rowsOfRun, type Row, type Run } from './read-backlog.ts';
+import { readRuns, rowsFrom, rowsOfRun, type Row, type Run, type Stream } from './read-backlog.ts';
 
 export interface BacklogComparison {
   /** The cluster whose captured changes are compared. Its store is opened only if some of them are not recorded as uploaded. */
@@ -28,7 +28,7 @@ export interface BacklogComparison {
  * - `differs`: the backups have other changes at one of the backlog's revisions.
  * - `unknown`: nothing shows whether the backups contain the backlog.
  * - `same-digest`: the backups have the backlog's revisions, and a digest shows the same changes in the last of them.
- * - `same-rows`: the backups contain every change of the backlog, byte for byte.
+ * - `same-rows`: the backups contain every change of the backlog, as their rows or a digest of all these changes show.
  */
 const MATCHES_WORST_FIRST = ['differs', 'unknown', 'same-digest', 'same-rows'] as const;
 export type BacklogMatch = (typeof MATCHES_WORST_FIRST)[number];
@@ -44,11 +44,10 @@ const EXIT_DAMAGED = 4;
  * @throws EtcdOpsError BUS_..., STORE_..., DELTA_DAMAGED, OBJECT_DAMAGED, CANCELLED.
  */
 export async function compareBacklog(
-  bus: Bus,
+  stream: Stream,
   options: BacklogComparison,
 ): Promise<{ match: BacklogMatch; error?: unknown }> {
   const { cluster, signal } = options;
-  const stream = { bus, cluster: cluster.name, signal };
   // A run is a range of consecutive revisions in the backlog that comes from one history of etcd.
   const { runs, hasUnreadMessages } = await readRuns(stream);
   await using closing = new AsyncDisposableStack();

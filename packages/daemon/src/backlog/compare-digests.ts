@@ -12,10 +12,10 @@ import {
   type ObjectStore,
   type TimelineInventory,
 } from '@etcd-ops/core';
-import { compareHistory, EtcdCluster, type HistoryOutcome } from '@etcd-ops/etcd-client';
+import { compareHistory, EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { compareStoredEnd } from '@etcd-ops/writer';
-import { digestInRun, type Run, type Stream } from './read-backlog.ts';
+import { digestOfRows, type Run, type Stream } from './read-backlog.ts';
 
 interface Backups {
   store: ObjectStore;
@@ -45,7 +45,7 @@ export async function checkRecordedDigests(
   if (full) recorded.push([full.revision, full.manifest.lastRevisionDigest!]);
   const matching: number[] = [];
   for (const [revision, digest] of recorded) {
-    const backlogDigest = await digestInRun(stream, run, revision);
+    const backlogDigest = await digestOfRows(stream, { ...run, first: revision, last: revision });
     if (backlogDigest === undefined) continue;
     if (!digestFits(digest, backlogDigest)) return 'differs';
     matching.push(revision);
@@ -58,39 +58,52 @@ export async function compareDigests(
   stream: Stream,
   run: Run,
   backups: Backups & { spec: ClusterSpec },
-): Promise<'same-digest' | 'differs' | 'unknown'> {
+): Promise<'same-rows' | 'same-digest' | 'differs' | 'unknown'> {
   const matching = await checkRecordedDigests(stream, run, backups);
   if (matching === 'differs') return 'differs';
   const ranges = rangesOf(backups.timeline);
   // The backups must have all revisions of the run.
   const range = ranges.find(({ from, to }) => from <= run.first && run.last <= to);
   if (range === undefined) return 'unknown';
-  if (matching.includes(run.last)) return 'same-digest';
+  const byRecords = matching.includes(run.last) ? 'same-digest' : 'unknown';
+  if (byRecords === 'same-digest' && run.first === run.last) return 'same-rows';
   // etcd can stand in only for the newest range of the backups.
-  if (range !== ranges.at(-1)) return 'unknown';
-  const digest = (await digestInRun(stream, run, run.last))!;
-  const outcome = await askEtcd({ ...run, digest }, backups, stream.signal).catch((error: unknown) => {
+  if (range !== ranges.at(-1)) return byRecords;
+  const byEtcd = await askEtcd(stream, run, backups).catch((error: unknown) => {
     if (stream.signal?.aborted === true || !isEtcdOpsError(error)) throw error;
     return 'unknown' as const;
   });
-  return ({ same: 'same-digest', other: 'differs', unknown: 'unknown' } as const)[outcome];
+  return byEtcd === 'unknown' ? byRecords : byEtcd;
 }
 
 /**
- * Compares the last revision of a run with etcd, if the backups record no digest of that revision. etcd stands for the backups only if its
- * history has the digest with which the backups end.
+ * Compares a run with etcd, because the backups record digests of only a few revisions. etcd stands for the backups only if its history has
+ * the digest with which the backups end.
  */
 async function askEtcd(
-  { timeline, last, digest }: Run & { digest: string },
+  stream: Stream,
+  run: Run,
   { store, spec }: { store: ObjectStore; spec: ClusterSpec },
-  callerSignal: AbortSignal | undefined,
-): Promise<HistoryOutcome> {
-  const signal = AbortSignal.any([responseTimeout(ETCD_TIMEOUT_MS), ...(callerSignal ? [callerSignal] : [])]);
+): Promise<'same-rows' | 'same-digest' | 'differs' | 'unknown'> {
+  const digests = new Map<number, string>();
+  for (const first of new Set([run.first, run.last])) {
+    digests.set(first, (await digestOfRows(stream, { ...run, first }))!);
+  }
+  const signal = AbortSignal.any([responseTimeout(ETCD_TIMEOUT_MS), ...(stream.signal ? [stream.signal] : [])]);
   await using etcd = await EtcdCluster.connect(etcdAccess(spec), { signal });
   const { member } = await etcd.chooseForWatch({ signal });
   const end = await compareStoredEnd(store, spec, { member, signal });
-  if (end?.rows !== 'same' || end.timeline !== timeline) return 'unknown';
-  const outcome = await compareHistory(member, { revision: last, digest }, { signal, timeoutMs: ETCD_TIMEOUT_MS });
-  // A compaction at exactly this revision may have removed the revision's tombstones, so the difference may not be a real one.
-  return outcome === 'other' && (await member.readAt(last - 1)) !== 'ok' ? 'unknown' : outcome;
+  if (end?.rows !== 'same' || end.timeline !== run.timeline) return 'unknown';
+  // The whole run is compared first. If etcd has compacted its beginning, the last revision may still be there.
+  for (const [first, digest] of digests) {
+    const outcome = await compareHistory(
+      member,
+      { first, revision: run.last, digest },
+      { signal, timeoutMs: ETCD_TIMEOUT_MS },
+    );
+    if (outcome === 'same') return first === run.first ? 'same-rows' : 'same-digest';
+    // A compaction at exactly this revision may have removed the revision's tombstones, so the difference may not be a real one.
+    if (outcome === 'other' && (await member.readAt(first - 1)) === 'ok') return 'differs';
+  }
+  return 'unknown';
 }

@@ -1,6 +1,6 @@
-import fs, { cpSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
+import fs, { cpSync, existsSync, mkdirSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   eventsStream,
   EventWriter,
@@ -10,6 +10,7 @@ import {
   positions,
   privateStorePath,
   streamFacts,
+  STREAMS_FOLDER,
 } from '@etcd-ops/bus';
 import { encryptBuffer, EtcdOpsError } from '@etcd-ops/core';
 import { sampleIdentities, sampleRecipients } from '@etcd-ops/core/testing';
@@ -20,6 +21,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { storedSite } from '@etcd-ops/writer/testing';
 import { openPrivateBus } from '../run/private-store.ts';
 import { readSetAsideProblems, setAsideEvents } from '../run/set-aside.ts';
+import { deleteStoredBacklogs } from './delete-stored-backlogs.ts';
 import { discardBacklog, discardOutdatedBacklog } from './discard-backlog.ts';
 import { addFull, captureBacklog, captureRows, rowsOf } from '../roles/testing/backlog.ts';
 import { recallWriterId } from '../standby/writer-id.ts';
@@ -39,7 +41,7 @@ interface Scene {
   isDamaged?: boolean;
 }
 
-type Fate = 'deleted' | 'kept silently' | 'unknown' | 'differs';
+type Fate = 'deleted' | 'seems stored' | 'unknown' | 'differs';
 
 async function siteOf(scene: Scene) {
   const { deltas = [], full, compacted, timeline = 2, uploaded = 2, encryption, hasOnlyDigests, isDamaged } = scene;
@@ -67,9 +69,9 @@ async function siteOf(scene: Scene) {
   const readSetAside = async () => (await readSetAsideProblems(options.stateDir)).map(({ facts }) => facts);
   const readFate = async (): Promise<Fate> => {
     const [facts] = await readSetAside();
-    if (facts !== undefined) return 'differs' in facts ? 'differs' : 'unknown';
-    const names = readdirSync(dirname(privateStorePath(options.stateDir)));
-    return names.some((name) => name.includes('set-aside')) ? 'kept silently' : 'deleted';
+    if (facts === undefined) return 'deleted';
+    if ((facts as { path: string }).path.endsWith('-stored-backlog')) return 'seems stored';
+    return 'differs' in facts ? 'differs' : 'unknown';
   };
   return { ...site, options, readSetAside, readFate };
 }
@@ -105,13 +107,14 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     ['a full that was compacted at the first row', 'unknown', { full: rowsOf(3, 9), compacted: 3 }],
     ['a full with only the digest of the last row', 'unknown', { full: rowsOf(4, 5), compacted: 4 }],
     ['a full that was compacted at the last row', 'unknown', { full: rowsOf(5, 5), compacted: 5 }],
-    ['a full with the digest, compacted at the first row', 'kept silently', { full: rowsOf(3, 5), compacted: 3 }],
+    ['a full with the digest, compacted at the first row', 'seems stored', { full: rowsOf(3, 5), compacted: 3 }],
     [
       'the digest of a delta with the last row',
-      'kept silently',
+      'seems stored',
       { deltas: [rowsOf(3, 5), rowsOf(6, 9)], hasOnlyDigests },
     ],
-    ['the digest of a full with the last row', 'kept silently', { full: rowsOf(2, 5), hasOnlyDigests }],
+    ['the digest of a full with the last row', 'seems stored', { full: rowsOf(2, 5), hasOnlyDigests }],
+    ['the digest of its only row', 'deleted', { deltas: [rowsOf(3, 5)], uploaded: 4, hasOnlyDigests }],
     ['the digest of an earlier row', 'unknown', { deltas: [rowsOf(3, 4), rowsOf(5, 9)], hasOnlyDigests }],
     ['another digest in a delta', 'differs', { deltas: [rowsOf(3, 3, 'other'), rowsOf(4, 9)], hasOnlyDigests }],
     ['another digest in a full', 'differs', { full: rowsOf(2, 5, 'other'), hasOnlyDigests }],
@@ -124,8 +127,22 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     expect(await site.readFate()).toBe(fate);
   });
 
-  test.for<[string, Fate, { etcd: string; stored: string; later?: { compacted?: number; timeline?: number } }]>([
-    ['has these rows', 'kept silently', { etcd: 'own', stored: 'own' }],
+  test.for<
+    [
+      string,
+      Fate,
+      {
+        etcd: string;
+        stored: string;
+        compacted?: number;
+        otherAt?: number;
+        later?: { compacted?: number; timeline?: number };
+      },
+    ]
+  >([
+    ['has these rows', 'deleted', { etcd: 'own', stored: 'own' }],
+    ['has compacted the first row', 'seems stored', { etcd: 'own', stored: 'own', compacted: 4 }],
+    ['has another row before an equal last one', 'differs', { etcd: 'own', stored: 'own', otherAt: 4 }],
     ['has other rows', 'differs', { etcd: 'other', stored: 'other' }],
     ['has these rows, unlike the backups', 'unknown', { etcd: 'own', stored: 'other' }],
     ['fits only a later timeline', 'unknown', { etcd: 'own', stored: 'other', later: { timeline: 3 } }],
@@ -135,8 +152,10 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     await using etcd = await startEtcd();
     using keys = new EtcdKeys({ endpoints: etcd.endpoints }, { signal });
     for (let revision = 2; revision <= 9; revision++) {
-      await keys.write([], [{ key: Buffer.from('a'), value: Buffer.from(values.etcd), lease: 0n }]);
+      const value = Buffer.from(revision === values.otherAt ? 'other' : values.etcd);
+      await keys.write([], [{ key: Buffer.from('a'), value, lease: 0n }]);
     }
+    if (values.compacted !== undefined) await etcd.etcdctl('compact', String(values.compacted));
     const clusterId = (await keys.readTogether([])).clusterId.toString(16);
     await addFull(site.repository, rowsOf(2, values.later ? 6 : 9, values.stored), { clusterId });
     if (values.later) await addFull(site.repository, rowsOf(2, 9, values.etcd), { clusterId, ...values.later });
@@ -183,15 +202,37 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
       mkdirSync(path);
       return { path, reported: await site.readSetAside() };
     };
-    expect((await add('-stored-backlog', 0)).reported).toEqual([]);
+    let others: string[] | undefined;
     for (const [ending, ageMs, facts] of [
-      ['', 1_000, {}],
+      ['-stored-backlog', 0, { isBacklog: true }],
+      ['', 40 * 86_400_000, {}],
       ['-backlog', 2_000, { isBacklog: true }],
       ['-differing-backlog', 3_000, { isBacklog: true, differs: true }],
     ] as const) {
       const { path, reported } = await add(ending, ageMs);
-      expect(reported).toEqual([{ host: expect.any(String), path, ...facts }]);
+      expect(reported).toEqual([{ host: expect.any(String), path, others, ...facts }]);
+      others = [path, ...(others ?? [])];
     }
+  });
+
+  test.for<[string, Fate, Scene & { kind?: 'unknown'; isOf011?: true; isCut?: true }]>([
+    ['these rows', 'deleted', { deltas: [rowsOf(3, 9)] }],
+    ['these rows, and is from version 0.11', 'deleted', { deltas: [rowsOf(2, 9)], isOf011: true }],
+    ['the rows that were not uploaded before', 'deleted', { deltas: [rowsOf(4, 9)], uploaded: 3 }],
+    ['only the digest of the last row', 'seems stored', { deltas: [rowsOf(3, 5)], hasOnlyDigests }],
+    ['another row before an equal last one', 'seems stored', { deltas: [rowsOf(3, 4, 'new'), rowsOf(5, 5)] }],
+    ['lost a delta', 'seems stored', { deltas: [rowsOf(5, 9)] }],
+    ['the rows that are still readable', 'seems stored', { deltas: [rowsOf(3, 9)], isCut: true }],
+    ['these rows, but is of another kind', 'unknown', { deltas: [rowsOf(3, 9)], kind: 'unknown' }],
+  ])('and set aside, if the store later has %s, is: %s', async ([, fate, scene]) => {
+    await using site = await siteOf(scene);
+    const uploaded = scene.isOf011 ? undefined : { timeline: 2, revision: scene.uploaded ?? 2 };
+    const path = await setAsideEvents(site.options.stateDir, 'test', scene.kind ?? 'same-digest', uploaded);
+    const block = join(path, STREAMS_FOLDER, eventsStream('test'), 'msgs', '1.blk');
+    if (scene.isCut) truncateSync(block, statSync(block).size - 1);
+    await deleteStoredBacklogs({ ...site.options, clusters: () => [site.spec] });
+    expect(await site.readFate()).toBe(fate);
+    expect(readdirSync(dirname(path)).some((name) => name.includes('set-aside'))).toBe(fate !== 'deleted');
   });
 
   test.for([

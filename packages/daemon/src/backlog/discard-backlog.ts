@@ -2,14 +2,15 @@
  * Discards a backlog from a daemon's private NATS. No other code in the daemon removes the event stream that holds a backlog.
  *
  * The stream may contain the only copy of writes that etcd has acknowledged. So the changes in the stream are deleted only if the backups
- * contain the same changes, byte for byte. In every other case, the changes are moved to a separate directory ("set aside"). A matching
- * digest covers only one revision, so it is enough to omit the warning, but not to delete the changes.
+ * are shown to contain every one of them. In every other case, the changes are moved to a separate directory ("set aside"). If only the
+ * digest of the last revision matches, `deleteStoredBacklogs` repeats the comparison later.
  */
 import { isStreamMissing, positionKey, positions, removeEventStream, type Bus } from '@etcd-ops/bus';
 import type { Logger } from '@etcd-ops/service-kit';
 import { FenceFiles } from '@etcd-ops/writer';
 import { setAsideEvents } from '../run/set-aside.ts';
 import { compareBacklog, type BacklogComparison } from './compare-backlog.ts';
+import { readUploaded } from './read-backlog.ts';
 
 export interface DiscardOptions extends BacklogComparison {
   stateDir: string;
@@ -24,14 +25,15 @@ export interface DiscardOptions extends BacklogComparison {
 export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const { stateDir, logger, signal } = options;
   const cluster = options.cluster.name;
+  const stream = { bus, cluster, signal };
   // A host that cannot tell whether it is fenced discards nothing, so this read is made only for its error.
   await new FenceFiles(stateDir, options.cluster).readFencing();
-  const { match, ...failure } = await compareBacklog(bus, options).catch((error: unknown) => {
+  const { match, ...failure } = await compareBacklog(stream, options).catch((error: unknown) => {
     if (signal?.aborted === true) throw error;
     return { match: isStreamMissing(error) ? ('same-rows' as const) : ('unknown' as const), error };
   });
   if (match !== 'same-rows') {
-    const path = await setAsideEvents(stateDir, cluster, match);
+    const path = await setAsideEvents(stateDir, cluster, match, await readUploaded(stream));
     if (match === 'same-digest') {
       logger.info('backlog-matches', { cluster, path });
     } else {

@@ -1,12 +1,32 @@
 /** Reads a daemon's backlog from its event stream, for the comparisons with the backups. */
-import { isAlarming, positionKey, positions, readEvents, streamFacts, type Bus, type EventRead } from '@etcd-ops/bus';
-import { RevisionDigest, type RowBlock } from '@etcd-ops/core';
+import {
+  isAlarming,
+  positionKey,
+  positions,
+  readEvents,
+  readStreamFiles,
+  streamFacts,
+  type Bus,
+  type EventRead,
+} from '@etcd-ops/bus';
+import { EtcdOpsError, RevisionDigest, type RowBlock } from '@etcd-ops/core';
 
-export interface Stream {
-  bus: Bus;
+/** The last revision that a daemon has recorded as uploaded. */
+export interface Uploaded {
+  timeline: number;
+  revision: number;
+}
+
+/** An event stream that was set aside. */
+export interface StreamFiles {
+  path: string;
+  uploaded: Uploaded | undefined;
+}
+
+export type Stream = ({ bus: Bus } | { files: StreamFiles }) & {
   cluster: string;
   signal?: AbortSignal | undefined;
-}
+};
 
 /** Consecutive revisions that were captured without a `start` event between them, and so come from one history of etcd. */
 export interface Run {
@@ -20,7 +40,17 @@ export interface Run {
 export type Row = [key: Buffer, value: Buffer];
 
 /** Yields all events of the stream. `onUnread` is called if damaged or unknown messages are skipped. */
-export async function* readStream({ bus, cluster, signal }: Stream, onUnread?: () => void): AsyncGenerator<EventRead> {
+export async function* readStream(stream: Stream, onUnread?: () => void): AsyncGenerator<EventRead> {
+  const { cluster, signal } = stream;
+  if ('files' in stream) {
+    for await (const found of readStreamFiles(stream.files.path)) {
+      signal?.throwIfAborted();
+      if (found instanceof EtcdOpsError || found.cluster !== cluster) onUnread?.();
+      else yield found.event;
+    }
+    return;
+  }
+  const { bus } = stream;
   const facts = await streamFacts(bus, cluster);
   yield* readEvents(bus, cluster, {
     from: facts.firstSequence,
@@ -33,12 +63,15 @@ export async function* readStream({ bus, cluster, signal }: Stream, onUnread?: (
   });
 }
 
+export async function readUploaded(stream: Stream): Promise<Uploaded | undefined> {
+  if ('files' in stream) return stream.files.uploaded;
+  const position = (await positions(stream.bus).get(positionKey(stream.cluster)))?.value;
+  return position && { timeline: position.timeline, revision: position.revision };
+}
+
 /** Returns the revisions that are not recorded as uploaded, and whether the stream also has messages that cannot be read. */
 export async function readRuns(stream: Stream): Promise<{ runs: Run[]; hasUnreadMessages: boolean }> {
-  const uploaded = (await positions(stream.bus).get(positionKey(stream.cluster)))?.value ?? {
-    timeline: 0,
-    revision: 0,
-  };
+  const uploaded = (await readUploaded(stream)) ?? { timeline: 0, revision: 0 };
   const runs: Run[] = [];
   let run: Run | undefined;
   let hasUnreadMessages = false;
@@ -64,10 +97,10 @@ export async function* rowsOfRun(stream: Stream, run: Run): AsyncGenerator<Row> 
   }
 }
 
-/** Returns the digest of one revision in the run, or undefined if the stream does not have that revision. */
-export async function digestInRun(stream: Stream, run: Run, revision: number): Promise<string | undefined> {
+/** Returns the digest of all rows of a run, or undefined if the stream has none. */
+export async function digestOfRows(stream: Stream, run: Run): Promise<string | undefined> {
   const digest = new RevisionDigest();
-  for await (const row of rowsOfRun(stream, { ...run, first: revision, last: revision })) digest.update(...row);
+  for await (const row of rowsOfRun(stream, run)) digest.update(...row);
   return digest.rowCount === 0 ? undefined : digest.hex();
 }
 

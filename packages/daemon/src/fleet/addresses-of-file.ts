@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
-import { encodeClusterName } from '@etcd-ops/core';
 import { natsAccess } from '../run/nats-access.ts';
+import { formerStateDir, repositoryName, shortHash, stateDirName } from '../run/state-directory.ts';
 import type { Fleet } from './fleet-file.ts';
 import type { NatsAccess } from '../run/start-daemon.ts';
 
@@ -22,11 +22,14 @@ export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefine
 }
 
 /**
- * Returns the default state directory of `etcd-ops up`, which is `.etcd-ops/up`. It is in the first backup store that is a local directory.
- * If there is no such store, it is in the working directory.
+ * Returns the name of the default state directory of `etcd-ops up`, and the default of version 0.11. The name is that of the first local
+ * store. Without one it is that of the file, so that adding or removing a bucket keeps the directory.
  */
-export function defaultStateDir({ clusters }: Fleet): string {
+export function stateDirsOfFile({ clusters }: Fleet, file: string): { name: string; former: string } {
   const local = clusters.map(({ store }) => store).find(({ provider }) => provider === 'Local');
-  const root = local === undefined ? resolve('.') : local.bucket;
-  return join(root, '.etcd-ops', encodeClusterName('up'));
+  if (local === undefined) {
+    return { name: join(`file-${shortHash(resolve(file))}`, 'up'), former: resolve('.etcd-ops', 'up') };
+  }
+  const repository = repositoryName(local, 'up');
+  return { name: stateDirName(repository, {}), former: formerStateDir(repository) };
 }

@@ -2,7 +2,7 @@ import { connectBus, inboxPrefix, readConnectionFile, TASKS_STREAM, type Bus } f
 import { EtcdOpsError, type StoreProvider } from '@etcd-ops/core';
 import { localDaemon } from '../run/local-daemon.ts';
 import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
-import { stateDirectory } from '../run/state-directory.ts';
+import { findStateDir } from '../run/find-state-dir.ts';
 
 export interface FleetBusOptions extends NatsOptions {
   stateDir?: string;
@@ -30,9 +30,9 @@ export async function connectFleet(options: FleetBusOptions): Promise<Bus> {
 export async function daemonDirectory(options: FleetBusOptions): Promise<string> {
   const { stateDir, storageProvider, bucket, clusterName } = options;
   if (stateDir !== undefined) return stateDir;
-  const ofUp = stateDirectory({ storageProvider, bucket, clusterName: 'up' });
+  const ofUp = findStateDir({ storageProvider, bucket, clusterName: 'up' });
   if (clusterName === undefined || (await readConnectionFile(ofUp)) !== undefined) return ofUp;
-  return stateDirectory({ ...options, clusterName });
+  return findStateDir({ ...options, clusterName });
 }
 
 /**

@@ -2,7 +2,15 @@ import { join } from 'node:path';
 import { databaseBytes, QuotaCache, type Assessment } from '@etcd-ops/health/members';
 import { judgeHealth } from '@etcd-ops/health';
 import { clusterKey, clusterSpecs, type ClusterSpec } from '@etcd-ops/bus';
-import { answerWithin, isEtcdOpsError, monotonicMs, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
+import {
+  answerWithin,
+  Identities,
+  isEtcdOpsError,
+  monotonicMs,
+  openStore,
+  systemClock,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import {
   NotificationLog,
   observeServices,
@@ -17,6 +25,7 @@ import {
 import { createSchedulerMetrics } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
 import { FenceFiles, WriterPoll } from '@etcd-ops/writer';
+import { keepDeletingStoredBacklogs } from '../backlog/delete-stored-backlogs.ts';
 import { announceStandby } from '../standby/announce-standby.ts';
 import { attendFences } from './attend-fences.ts';
 import { markingExpectedDelay } from './expected-delay.ts';
@@ -28,7 +37,10 @@ import { assess, StandbyObserver } from '../standby/standby-observer.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { DiskObserver } from './disk-observer.ts';
 
-export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {
+export interface DaemonMonitorOptions extends Pick<
+  DaemonOptions,
+  'stateDir' | 'notifications' | 'logger' | 'nats' | 'identityFiles' | 'identityCommand'
+> {
   /** The only cluster of a daemon that was started with `etcd-ops snapshot`. Other daemons may back it up to the same repository. */
   cluster?: ClusterSpec;
   isStandby?: boolean;
@@ -64,7 +76,7 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #abortStore = new AbortController();
   /** Undefined with an external NATS, where this process sends no alerts. */
   readonly #alertLoop: Promise<void> | undefined;
-  readonly #fenceAndStandbyLoops: Promise<unknown>;
+  readonly #hostLoops: Promise<unknown>;
   readonly #memberPolls = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
   readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
@@ -113,12 +125,11 @@ export class DaemonMonitor implements AsyncDisposable {
       clock: systemClock,
     });
     this.#alertLoop = nats === undefined ? this.#monitor.run(this.#stop.signal) : undefined;
-    this.#fenceAndStandbyLoops = Promise.allSettled([
-      attendFences(
-        () => (cluster === undefined ? (this.#daemon?.specs() ?? []) : [cluster]),
-        options,
-        this.#stop.signal,
-      ),
+    const clusters = (): readonly ClusterSpec[] => (cluster === undefined ? (this.#daemon?.specs() ?? []) : [cluster]);
+    const identities = () => Identities.from({ files: options.identityFiles ?? [], command: options.identityCommand });
+    this.#hostLoops = Promise.allSettled([
+      attendFences(clusters, options, this.#stop.signal),
+      keepDeletingStoredBacklogs({ stateDir, clusters, identities, logger, signal: this.#stop.signal }),
       ...(isStandby && cluster && this.shared
         ? [announceStandby(cluster, { ...this.shared, stateDir }, this.#stop.signal)]
         : []),
@@ -168,7 +179,7 @@ export class DaemonMonitor implements AsyncDisposable {
     this.#stop.abort();
     using _timer = setTimeout(() => this.#abortStore.abort(), STORE_WAIT_MS);
     await this.#alertLoop;
-    await this.#fenceAndStandbyLoops;
+    await this.#hostLoops;
     if (this.#failure !== undefined && this.#alertLoop !== undefined) {
       // oxlint-disable-next-line etcd-ops/no-plain-timeout -- The daemon must exit before systemd's stop timeout.
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);

@@ -3,9 +3,9 @@ import { hostname } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { configuredReserve, makeDirectoriesSync, pidNamespaceId, processStart } from '@etcd-ops/core';
+import { orUndefined } from './or-undefined.ts';
 import type { NatsAccess } from './start-daemon.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from './state-directory.ts';
 
 /** What CLI commands of the same OS user need to connect to a local daemon. It holds file paths, never secrets. */
 export interface RegisteredDaemon {
@@ -35,6 +35,12 @@ export interface DaemonRecord extends RegisteredDaemon {
   clusters: unknown[];
   /** Whether the process has exited. It is false for a process in another container, which cannot be checked from here. */
   hasEnded: boolean;
+  /** Whether the process is known to be running. */
+  isRunning: boolean;
+  /** Whether the record was written on this machine since its last boot, possibly in another container. */
+  isOfThisBoot: boolean;
+  /** The name of the host, if the daemon runs with --standby. */
+  standbyOn?: string | undefined;
   /** Whether this host's standby has exited, or has not started since the last boot. */
   isDeadStandby: boolean;
   /** Whether a standby is running on this host. A standby answers no requests until it becomes active. */
@@ -91,16 +97,29 @@ export function stoppedDaemons(environment: Environment): RegisteredDaemon[] {
   return entriesIn(registerDirectory(environment)).filter((entry) => !isRunning(entry) && isRecordedInStateDir(entry));
 }
 
+/** Returns whether a daemon of this user was started with a state directory, even if that directory no longer exists. */
+export function wasRegistered(stateDir: string, environment: Environment): boolean {
+  return entriesIn(registerDirectory(environment)).some((entry) => entry.stateDir === stateDir);
+}
+
 /** Reads the daemon's record in a state directory. Returns undefined if this user can read none. Versions up to 0.4 wrote none. */
 export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   const entry = readEntry(join(stateDir, RECORD_FILE));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;
   const hasEnded = entry.place === pidNamespaceId() && !isRunning(entry);
   // `place` begins with the boot ID, so a different beginning means that the host has rebooted since the record was written.
-  const isDeadStandby =
-    entry.standbyOn === hostname() && (hasEnded || !pidNamespaceId().startsWith(entry.place.split(' ')[0]!));
+  const isOfThisBoot = typeof entry.place === 'string' && pidNamespaceId().startsWith(entry.place.split(' ')[0]!);
+  const isDeadStandby = entry.standbyOn === hostname() && (hasEnded || !isOfThisBoot);
   const isLiveStandby = entry.standbyOn !== undefined && isRunning(entry);
-  return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby, isLiveStandby };
+  return {
+    ...entry,
+    clusters: entry.clusters,
+    hasEnded,
+    isRunning: isRunning(entry),
+    isOfThisBoot,
+    isDeadStandby,
+    isLiveStandby,
+  };
 }
 
 /** Returns the directory in which daemons register, following the XDG specification. A missing home directory is not created. */
@@ -137,12 +156,4 @@ function isRunning({ pid, started, place }: Entry): boolean {
   if (place !== pidNamespaceId()) return false;
   // Without /proc, as on macOS, only the pid can be checked, not the start time.
   return started === undefined ? orUndefined(() => process.kill(pid, 0)) === true : processStart(pid) === started;
-}
-
-function orUndefined<Result>(step: () => Result): Result | undefined {
-  try {
-    return step();
-  } catch {
-    return undefined;
-  }
 }

@@ -50,5 +50,4 @@ test.for<[string, string, Scene]>([
   expect(existsSync(join(problem?.id === 'nats-set-aside' ? problem.facts.path : store, 'changes'))).toBe(true);
   expect(readdirSync(dirname(store))).toHaveLength(problem === undefined ? 1 : 2);
   expect(problem?.facts ?? {}).not.toHaveProperty('isBacklog');
-  expect(await readSetAsideProblems(dir.path, Date.now() + 86_400_000)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { formatBytes } from '@etcd-ops/texts';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const PAGE = 'disk-space.md#room-on-the-disk';
@@ -14,6 +14,8 @@ interface SetAsideFacts extends Omit<DiskFacts, 'freeBytes'> {
   isBacklog?: boolean;
   /** True if the backups are known to have other changes at the same revisions. */
   differs?: boolean;
+  /** The other directories that were set aside on this host. */
+  others?: string[];
 }
 
 function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
@@ -83,9 +85,33 @@ export const DISK_PROBLEMS = {
     severity: 'warning',
     page: 'faults.md#changes-that-are-set-aside',
     describe: (facts) => {
-      if (facts.isBacklog !== true) return describeSetAsideStore(facts);
-      return facts.differs === true ? describeDifferingBacklog(facts) : describeUncomparedBacklog(facts);
+      const describeBacklog = facts.differs === true ? describeDifferingBacklog : describeUncomparedBacklog;
+      const texts = facts.isBacklog === true ? describeBacklog(facts) : describeSetAsideStore(facts);
+      if (facts.others === undefined) return texts;
+      const { en, zh } = texts.message;
+      const message = {
+        en: `${en} More data was set aside in ${facts.others.join(', ')}.`,
+        zh: `${zh}另有数据被移至 ${facts.others.join('、')}。`,
+      };
+      return { ...texts, message };
     },
+  }),
+
+  /** `path` is the default state directory of version 0.11, and `target` is the current default. */
+  'state-not-moved': problemKind<{ host: string; path: string; target: string; reason: LocalizedText }>({
+    severity: 'warning',
+    page: 'storage.md#the-state-directory',
+    describe: ({ host, path, target, reason }) => ({
+      message: {
+        en: `The state directory ${path} on ${host}, which has etcd's values in plain text, was not moved to ${target}: ${reason.en}.`,
+        zh: `主机 ${host} 上的状态目录 ${path} 以明文保存着 etcd 的值，但未能移到 ${target}：${reason.zh}。`,
+      },
+      advice: {
+        en: 'Backups continue. Fix the cause, or set XDG_STATE_HOME to a writable directory on a local disk or volume, and restart the daemon. Then check the status:',
+        zh: '备份仍在继续。请排除该原因，或把 XDG_STATE_HOME 设为本地磁盘或卷上的可写目录，再重启守护进程。然后重新查询：',
+      },
+      command: ['status'],
+    }),
   }),
 
   'disk-full': problemKind<DiskFacts>({

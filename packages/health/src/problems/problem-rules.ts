@@ -170,6 +170,7 @@ const RULES: Readonly<Record<ProblemId, RuleWithOverrides>> = {
 
   'changes-dropped': { per: 'host', delayMs: 0 },
   'nats-set-aside': { per: 'host', delayMs: 0 },
+  'state-not-moved': { per: 'host', delayMs: MINUTE_MS },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
   'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE_MS },
   // The alert is delayed, because a running defragmentation uses extra disk space only temporarily.

@@ -24,6 +24,7 @@ const KINDS = {
   'changes-dropped': DISK_PROBLEMS['changes-dropped'],
   'nats-set-aside': DISK_PROBLEMS['nats-set-aside'],
   'disk-low': DISK_PROBLEMS['disk-low'],
+  'state-not-moved': DISK_PROBLEMS['state-not-moved'],
   ...UPKEEP_PROBLEMS,
 };
 

@@ -82,6 +82,12 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
     path: '/var/lib/etcd-ops/nats/jetstream.set-aside-1798860000000-backlog',
     isBacklog: true,
   },
+  'state-not-moved': {
+    host: 'cp1',
+    path: '/mnt/backups/.etcd-ops/prod',
+    target: '/var/lib/etcd-ops/folder-5d41402abc4b/prod',
+    reason: { en: 'the new disk has too little free space', zh: '新磁盘的剩余空间不足' },
+  },
   'disk-low': { host: 'cp1', path: '/var/lib/etcd-ops', freeBytes: 2.5e9, neededBytes: 3.3e9 },
   'store-is-local': { folder: '/srv/etcd-backups', mistakenFor: 's3://etcd-backups' },
   'tls-file-unreadable': { path: '/etc/etcd/client.key' },

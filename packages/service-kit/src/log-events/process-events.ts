@@ -146,8 +146,19 @@ export const PROCESS_EVENTS = {
   ],
   'state-in-store': [
     'warn',
-    'The state directory holds plain text beside the encrypted backups: run init again, or give --state-dir',
+    'The state directory holds plain text beside the encrypted backups',
     'Anyone who can read the backup directory can read recent keys and values.',
+  ],
+  'state-moved': ['info', 'Moved the state directory to its new default place'],
+  'state-not-moved': [
+    'warn',
+    'The state directory could not be moved, and stays in use',
+    'Backups continue with the directory that the field `path` names. The daemon tries again at its next start.',
+  ],
+  'state-not-deleted': [
+    'warn',
+    'The old copy of the state directory could not be deleted',
+    'The copy has keys and values in plain text, and its name ends in `.moved`. The daemon tries again at its next start.',
   ],
   'store-is-local': [
     'warn',
@@ -205,10 +216,11 @@ export const PROCESS_EVENTS = {
   ],
   'backlog-matches': [
     'info',
-    'Set aside captured changes that are already in the backups',
-    'A digest shows that the backups contain these changes, so you can delete the directory that the field `path` names.',
+    'Set aside captured changes that seem to be in the backups',
+    'A digest shows that the backups contain the last of these changes. The daemon deletes the directory that the field `path` names once it has confirmed the others.',
     'changes-that-are-set-aside',
   ],
+  'backlog-deleted': ['info', 'Deleted changes that were set aside, because the backups have all of them'],
   'backlog-contradicts': [
     'warn',
     'Set aside captured changes that were not found in the backups',

@@ -71,7 +71,7 @@ export class FenceFiles {
    * time.
    */
   readonly fencePath: string;
-  readonly #statePath: string;
+  readonly statePath: string;
   readonly #cluster: string;
 
   constructor(stateDir: string, { name, store }: Pick<ClusterSpec, 'name' | 'store'>) {
@@ -80,13 +80,13 @@ export class FenceFiles {
       .digest('hex')
       .slice(0, 12);
     this.fencePath = resolve(stateDir, `fenced-${id}.json`);
-    this.#statePath = resolve(stateDir, `writer-${id}.json`);
+    this.statePath = resolve(stateDir, `writer-${id}.json`);
     this.#cluster = name;
   }
 
   /** Treats an unreadable state file as absent, because a full disk or a crash may remove that file at any time. */
   async readState(): Promise<WriterState | undefined> {
-    return await readJson(this.#statePath, writerStateSchema).catch(() => undefined);
+    return await readJson(this.statePath, writerStateSchema).catch(() => undefined);
   }
 
   /**
@@ -94,8 +94,8 @@ export class FenceFiles {
    * daemon would later conclude that the disk had been reverted to an older image.
    */
   async saveState(state: WriterState): Promise<void> {
-    await writeFileAtomic(this.#statePath, Buffer.from(JSON.stringify(state)))
-      .catch(() => rm(this.#statePath, { force: true }))
+    await writeFileAtomic(this.statePath, Buffer.from(JSON.stringify(state)))
+      .catch(() => rm(this.statePath, { force: true }))
       .catch(() => undefined);
   }
 
