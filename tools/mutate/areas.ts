@@ -33,10 +33,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
   pauses: {
     files: [
       ...inFolder('packages/core/src', 'formats/delta/pause-records repository/planning/recorded-pause'),
+      'packages/core/src/repository/planning/missing-deltas.ts',
       ...inFolder('services/watcher/src/capture', 'pause-detector'),
     ],
     tests: [
       'packages/core/src/repository/planning/recorded-pause.test.ts',
+      'packages/core/src/repository/planning/missing-deltas.test.ts',
       'services/watcher/src/capture/pause-detector.test.ts',
     ],
   },

@@ -8,20 +8,31 @@ export interface OfferedState {
 
 /** Returns whether a warning says that the state at the requested time is unknown. */
 export function isUnknownState(warning: { id: string } | undefined): boolean {
-  return warning?.id === 'timeInPause' || warning?.id === 'timeAfterBackups';
+  return ['timeInPause', 'timeWithoutDeltas', 'timeAfterBackups'].includes(warning?.id ?? '');
 }
 
 /**
  * Returns the states that a user can restore instead of a time whose state is unknown, oldest first.
- * @param facts Those of the error TIME_UNCERTAIN, or of the warnings `timeInPause` and `timeAfterBackups`.
+ * @param facts Those of the error TIME_UNCERTAIN, or of a warning for which `isUnknownState` holds.
  */
-export function statesOffered({ timeline, before, after }: Readonly<Record<string, unknown>>): OfferedState[] {
+export function statesOffered({
+  timeline,
+  before,
+  after,
+  afterTimeline,
+}: Readonly<Record<string, unknown>>): OfferedState[] {
   const state = (revision: unknown, name: LocalizedText): OfferedState => ({
     timeline: Number(timeline),
     revision: Number(revision),
     name,
   });
   if (after === undefined) return [state(before, { en: 'the state at the end of the backups', zh: '备份末尾的状态' })];
+  if (afterTimeline !== undefined) {
+    return [
+      state(before, { en: 'the nearest earlier state', zh: '此前最近的状态' }),
+      { ...state(after, { en: 'the nearest later state', zh: '此后最近的状态' }), timeline: Number(afterTimeline) },
+    ];
+  }
   return [
     state(before, { en: 'the state before the pause', zh: '中断之前的状态' }),
     state(after, { en: 'the state after the pause', zh: '中断之后的状态' }),

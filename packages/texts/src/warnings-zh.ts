@@ -15,8 +15,11 @@ function laterBackups({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningF
   return `缺少 revision ${plainRangeZh(gapFirst, gapLast)}，其后的增量备份已到 ${capturedTo}`;
 }
 
-export function whyStateIsUnknownZh(facts: WarningFacts<'timeInPause'> | WarningFacts<'timeAfterBackups'>): string {
+export function whyStateIsUnknownZh(
+  facts: WarningFacts<'timeInPause' | 'timeWithoutDeltas' | 'timeAfterBackups'>,
+): string {
   const start = `${facts.time} 时的状态未知：`;
+  if ('afterTimeline' in facts) return `${start}${facts.from} 至 ${facts.to} 之间的增量备份已过期、缺失或无法读取`;
   if ('after' in facts) {
     return `${start}捕获在 ${facts.from} 至 ${facts.to} 之间中断，其间 etcd 从 revision ${facts.before} 变为 ${facts.after}`;
   }
@@ -168,6 +171,8 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
     return `${whyStateIsUnknownZh(facts)}。所选的是中断之前的状态，即 revision ${before}。要列出中断期间的变更，请执行 ${history}。`;
   },
+  timeWithoutDeltas: (facts) =>
+    `${whyStateIsUnknownZh(facts)}。所选的是 ${facts.from} 时的状态，即 revision ${facts.before}。`,
   timeAfterBackups: (facts) =>
     `${whyStateIsUnknownZh(facts)}。所选的是 revision ${facts.before}，它可能早于所请求的状态。`,
   timeAfterLastCapture: ({ time, last }) =>

@@ -1,6 +1,8 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobAnswer, RestoreAnswer } from '@etcd-ops/bus';
+import { LocalStore, readInventory } from '@etcd-ops/core';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Keys, Repository, runCli, startDaemon } from '../fixture/index.ts';
@@ -64,4 +66,39 @@ test('a time while the daemon was stopped is restored only by choice', skipFor(m
   }
   const read = await ask('get', { cluster: repository.cluster, time, key: '/order' });
   expect(read).toMatchObject({ warnings: older.warnings });
+});
+
+test('a time whose deltas have expired is written back only by choice', skipFor(missingServers()), async () => {
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const repository = new Repository(scratch.file('backups'));
+  const keys = new Keys(etcd);
+  const flags = [...repository.flags, '--endpoints', etcd.endpoint];
+  await keys.put('/invoice', 'open');
+  const before = await keys.put('/order', 'placed');
+  await using daemon = await startDaemon(flags, { stateDir: repository.stateDir });
+  await repository.reaches(before);
+  await daemon.tasks.store(await keys.put('/order', 'paid'));
+  await sleep(INTO_PAUSE_MS);
+  const time = new Date().toISOString();
+  const after = await keys.put('/order', 'shipped');
+  await daemon.tasks.store(after);
+  await repository.json(['backup', '--endpoints', etcd.endpoint]);
+  const { deltas } = (await readInventory(new LocalStore(repository.bucket), repository.cluster)).timelines[0]!;
+  for (const { key } of deltas) rmSync(join(repository.bucket, key));
+
+  const restore = ['restore', ...repository.flags, '--data-dir', scratch.file('restored'), '--time', time];
+  const rollback = ['rollback', '/order', '/invoice', ...flags, '--time', time];
+  for (const command of [restore, [...rollback, '--yes']]) {
+    const { exitCode, stderr } = await runCli(command);
+    const offered = `\`etcd-ops ${command.slice(0, 3).join(' ')} [^\`]* --revision (\\d+) --timeline 1\``;
+    const revisions = [...stderr.matchAll(new RegExp(offered, 'g'))].map((match) => Number(match[1]));
+    expect([exitCode, revisions], stderr).toEqual([5, [before, after]]);
+  }
+  expect([existsSync(scratch.file('restored')), await keys.revision()]).toEqual([false, after]);
+  const shown = { exitCode: 0, stdout: expect.stringMatching(UNKNOWN) };
+  expect(await runCli([...rollback, '--plan', '--yes'])).toMatchObject(shown);
+  expect(await runCli([...rollback, '--yes', '--allow-older'])).toMatchObject(shown);
+  expect(await keys.revision()).toBeGreaterThan(after);
+  expect(await runCli([...restore, '--allow-older'])).toMatchObject({ exitCode: 0 });
 });

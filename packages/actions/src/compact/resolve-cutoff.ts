@@ -36,6 +36,10 @@ export async function resolveCutoff(
     if (target.kind !== 'time') return state;
     // Check whether later revisions may have been written before the requested time too. That is so if they were captured late.
     const uncertainty = warnings.find((one): one is Warning<'timeUncertain'> => one.id === 'timeUncertain');
+    const missing = warnings.find((one): one is Warning<'timeWithoutDeltas'> => one.id === 'timeWithoutDeltas')?.facts;
+    if (missing?.afterTimeline === timeline) {
+      return { ...state, timeMs: target.timeMs, reachedByMs: target.timeMs, uncertainTo: missing.after };
+    }
     // A catch-up is recognised by its timestamps or by a new epoch. Each finds revisions that the other misses, so the later end counts.
     const mayBeCatchUp = uncertainty === undefined || uncertainty.facts.isCatchUp === true;
     const lastUncertain = Math.max(

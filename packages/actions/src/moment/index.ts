@@ -11,6 +11,7 @@
  */
 export { unstoredWarnings } from './unstored-changes.ts';
 export { isMomentDoubt } from './moment-doubts.ts';
+export { refuseUnknownState } from './refuse-time.ts';
 export {
   listBackups,
   READ_FLUSH_MS,

@@ -13,6 +13,7 @@ const DOUBTS: readonly WarningId[] = [
   'writerSilent',
   'writerWithoutEtcd',
   'timeInPause',
+  'timeWithoutDeltas',
   'timeAfterBackups',
   'timeUncertain',
   'clocksDiffer',

@@ -10,7 +10,7 @@ import {
 import { LOCAL_ZONE } from '@etcd-ops/texts/parse';
 import type { WantedMoment } from '../restore/restore-request.ts';
 
-type UnknownState = Warning<'timeInPause'> | Warning<'timeAfterBackups'>;
+type UnknownState = Warning<'timeInPause'> | Warning<'timeWithoutDeltas'> | Warning<'timeAfterBackups'>;
 
 /**
  * Refuses a time that has not come yet. It would select the newest state, with the very changes that the user wants to undo.
@@ -41,7 +41,7 @@ function formatLocal(timeMs: number): string {
 
 /**
  * Refuses to restore a time whose state is unknown, given the warnings of its plan. Commands that only read go on with those warnings.
- * @throws EtcdOpsError TIME_UNCERTAIN, with the revisions to choose from as the facts `before` and, for a pause, `after`.
+ * @throws EtcdOpsError TIME_UNCERTAIN, with the revisions to choose from in the facts that `statesOffered` reads.
  */
 export function refuseUnknownState(warnings: readonly Warning[]): void {
   const unknown = warnings.find((one): one is UnknownState => isUnknownState(one));
@@ -49,10 +49,28 @@ export function refuseUnknownState(warnings: readonly Warning[]): void {
   const { time, timeline, before } = unknown.facts;
   throw new EtcdOpsError('TIME_UNCERTAIN', {
     message: { en: whyStateIsUnknown(unknown.facts), zh: whyStateIsUnknownZh(unknown.facts) },
-    remedy: (say) =>
-      unknown.id === 'timeInPause' ? chooseSide(unknown.facts, say) : awaitOrAccept(unknown.facts, say),
-    facts: { time, timeline, before, ...(unknown.id === 'timeInPause' && { after: unknown.facts.after }) },
+    remedy: (say) => {
+      if (unknown.id === 'timeAfterBackups') return awaitOrAccept(unknown.facts, say);
+      return unknown.id === 'timeInPause' ? chooseSide(unknown.facts, say) : chooseNearest(unknown.facts, say);
+    },
+    facts: {
+      time,
+      timeline,
+      before,
+      ...(unknown.id !== 'timeAfterBackups' && { after: unknown.facts.after }),
+      ...(unknown.id === 'timeWithoutDeltas' && { afterTimeline: unknown.facts.afterTimeline }),
+    },
   });
+}
+
+function chooseNearest(facts: Warning<'timeWithoutDeltas'>['facts'], say: Surface): LocalizedText {
+  const { from, to } = facts;
+  const earlier = `${say.option('revision', facts.before)} ${say.option('timeline', facts.timeline)}`;
+  const later = `${say.option('revision', facts.after)} ${say.option('timeline', facts.afterTimeline)}`;
+  return {
+    en: `Instead of the time, give ${earlier} for the state at ${from}, or ${later} for the state at ${to}. With the time, ${say.option('allow-older')} selects the earlier state. If you have a copy of the backups, it may still have these deltas.`,
+    zh: `请用 revision 代替时间：${earlier} 是 ${from} 时的状态，${later} 是 ${to} 时的状态。保留时间并加上 --allow-older，则选择较早的状态。如果备份有副本，副本中可能仍有这些增量备份。`,
+  };
 }
 
 function chooseSide({ timeline, before, after, from }: Warning<'timeInPause'>['facts'], say: Surface): LocalizedText {

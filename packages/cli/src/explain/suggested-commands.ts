@@ -33,7 +33,7 @@ export function completeSuggestedCommands(error: EtcdOpsError, call: Call): Etcd
   }
   if (code === 'TIME_UNCERTAIN') {
     const others = givenFlags((flag) => flag !== 'time' && flag !== 'timeline', call);
-    const start = ['etcd-ops', command.name, ...(call.argument === undefined ? [] : [call.argument]), ...others];
+    const start = ['etcd-ops', command.name, ...call.words, ...others];
     for (const { timeline, revision, name } of statesOffered(facts)) {
       const again = shellLine([...start, '--revision', String(revision), '--timeline', String(timeline)]);
       remedy.en += ` To restore ${name.en}: \`${again}\`.`;

@@ -1,3 +1,4 @@
+import { refuseUnknownState } from '@etcd-ops/actions/moment';
 import type { Restorers } from '@etcd-ops/actions/reads';
 import {
   hasVolumeWork,
@@ -6,7 +7,7 @@ import {
   type UndoDialog,
   type UndoPlan,
 } from '@etcd-ops/actions/undelete';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, Warning, type SentWarnings, type WarningFacts } from '@etcd-ops/core';
 import { isUnknownState, sentWarningsIn, terminalLanguage } from '@etcd-ops/texts';
 import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
 import { undoFlags } from '../options/connection-flags.ts';
@@ -59,6 +60,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     : undefined;
   const plan =
     permissions === undefined ? firstPlan : await steps.prepare(dialog, permissions).catch(rethrowWithRemedy);
+  if (options.yes && !options.plan && !options.allowOlder) refuseMissingDeltas(plan.moment);
   // Without --nats, the warnings were already printed when the point in time was opened.
   if (options.nats !== undefined) sayWarnings(plan.moment);
   // `complete` adds what the dialog has already done to volumes, which a later plan no longer shows.
@@ -90,6 +92,16 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
   if (options.output === 'json') emitJson({ ...result, ...(warnings.length > 0 && { warnings }) });
   const failure = options.plan ? undefined : steps.failure(result);
   if (failure !== undefined) throw failure;
+}
+
+/**
+ * Refuses a time whose deltas are missing. The selected state can be days older, and with --yes the user does not read the plan.
+ * @throws EtcdOpsError TIME_UNCERTAIN
+ */
+function refuseMissingDeltas({ warningFacts = [] }: SentWarnings): void {
+  const facts = warningFacts.find(({ id }) => id === 'timeWithoutDeltas')?.facts;
+  if (facts === undefined) return;
+  refuseUnknownState([new Warning('timeWithoutDeltas', facts as WarningFacts<'timeWithoutDeltas'>)]);
 }
 
 export function sayProgress(progress: UndeleteProgress): void {

@@ -63,9 +63,18 @@ type PauseFacts = { time: string; from: string; to: string; timeline: number; be
  */
 type AfterBackupsFacts = { time: string; timeline: number; before: number; reached?: number; stopped?: LastReport };
 
+/**
+ * A requested `time` whose deltas have expired or cannot be read. The nearest known states are `before`, seen at `from`, and revision
+ * `after` of `afterTimeline`, seen at `to`.
+ */
+type WithoutDeltasFacts = PauseFacts & { afterTimeline: number };
+
 /** Explains why a time has no known state. The warning and the refusal of a restore both begin with this sentence. */
-export function whyStateIsUnknown(facts: PauseFacts | AfterBackupsFacts): string {
+export function whyStateIsUnknown(facts: PauseFacts | WithoutDeltasFacts | AfterBackupsFacts): string {
   const start = `The state at ${facts.time} is unknown, because`;
+  if ('afterTimeline' in facts) {
+    return `${start} the deltas (incremental backups) between ${facts.from} and ${facts.to} have expired, are missing or cannot be read`;
+  }
   if ('after' in facts) {
     return `${start} the capture was paused from ${facts.from} to ${facts.to} while etcd went from revision ${facts.before} to ${facts.after}`;
   }
@@ -256,6 +265,8 @@ const TEXTS = {
     const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
     return `${whyStateIsUnknown(facts)}. Revision ${before}, the state before the pause, was selected. To list the changes of the pause, run ${history}.`;
   },
+  timeWithoutDeltas: (facts: WithoutDeltasFacts) =>
+    `${whyStateIsUnknown(facts)}. Revision ${facts.before}, the state at ${facts.from}, was selected.`,
   timeAfterBackups: (facts: AfterBackupsFacts) =>
     `${whyStateIsUnknown(facts)}. Revision ${facts.before} was selected, which may be older than the requested state.`,
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>

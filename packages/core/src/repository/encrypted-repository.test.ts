@@ -115,6 +115,20 @@ test('resolves a time from names without a key, with a warning, and precisely wi
   expect(fine.revision).toBe(15);
 });
 
+test('a delta that cannot be decrypted makes a time unknown only if the state before it can be restored', async () => {
+  const store = newStore();
+  await putFull(store, 10, 0);
+  await putDeltaOf(store, 11, 20, 1);
+  const inventory = await readInventory(store, cluster);
+  const warningsWith = async (key?: number): Promise<string[]> => {
+    const options = { identities: key === undefined ? undefined : await sampleIdentities(key) };
+    const plan = await planRestoreFrom(store, inventory, { kind: 'time', timeMs: minute(15) }, options);
+    return plan.warnings.map(({ id }) => id);
+  };
+  expect(await warningsWith(0)).toEqual(['timesEncrypted', 'timeWithoutDeltas']);
+  expect(await warningsWith()).toEqual(['timesEncrypted', 'timeUncertain']);
+});
+
 test('reads only headers to check whether the key decrypts the newest backup', async () => {
   const store = newStore();
   const full = await putFull(store, 10, 0);

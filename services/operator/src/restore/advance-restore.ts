@@ -315,7 +315,7 @@ async function start(run: TaskRun): Promise<number | undefined> {
 }
 
 /** The ids of the plan's warnings that still matter after the restore, and are therefore repeated in its result. */
-const REPEATED_WARNINGS = /^(?:encryptionKeys|timeUncertain|timeInPause|timeAfterBackups)/;
+const REPEATED_WARNINGS = /^(?:encryptionKeys|timeUncertain|timeInPause|timeWithoutDeltas|timeAfterBackups)/;
 
 async function check(run: TaskRun): Promise<number | undefined> {
   const { raisedRevision = 0, plan } = run.status;

@@ -398,7 +398,10 @@ test('a time before a fork belongs to the timeline that was active then', () => 
   expect(at(35)).toMatchObject({
     timeline: 1,
     revision: 20,
-    warnings: [{ text: expect.stringContaining('Timeline 2 had begun by the requested time') }],
+    warnings: [
+      { text: expect.stringContaining('Timeline 2 had begun by the requested time') },
+      { id: 'timeWithoutDeltas' },
+    ],
   });
 });
 

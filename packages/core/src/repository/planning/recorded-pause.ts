@@ -99,6 +99,6 @@ function fullsUpTo({ fulls }: TimelineInventory, { timeMs, found }: Request): Fu
   );
 }
 
-function hasDelta({ deltas }: TimelineInventory, revision: number): boolean {
+export function hasDelta({ deltas }: TimelineInventory, revision: number): boolean {
   return deltas.some(({ first, last }) => first <= revision && revision <= last);
 }

@@ -3,6 +3,7 @@ import { isEtcdOpsError } from '../../base/errors.ts';
 import { capturedTimes, type CapturedTime } from '../../formats/delta/pause-records.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { requireIdentity } from '../can-open-newest.ts';
 import { openStoredDelta } from '../delta-source.ts';
 import { requireOneHistory } from './diverged-deltas.ts';
 import { reachedMsOf } from '../full-times.ts';
@@ -91,11 +92,24 @@ async function planWithTimes(
   const only = target.timeline !== undefined;
   const pastEndWarnings = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
   const plan = planRestore(inventory, { kind: 'revision', revision, timeline }, options);
-  return {
-    ...plan,
-    latestObservedMs: observedMs,
-    warnings: [...describeResolved(resolved), ...pastEndWarnings, ...plan.warnings],
-  };
+  // A host that cannot decrypt the state can only plan its restore. The host that has the key can read the times too.
+  const isLeftToKeyHolder = resolved.undecryptedDeltas !== undefined && (await lacksIdentity(store, plan, options));
+  const ofTime = describeResolved(isLeftToKeyHolder ? { ...resolved, missing: undefined } : resolved);
+  return { ...plan, latestObservedMs: observedMs, warnings: [...ofTime, ...pastEndWarnings, ...plan.warnings] };
+}
+
+async function lacksIdentity(
+  store: ObjectStore,
+  plan: RestorePlan,
+  { identities, signal }: ResolveTimeOptions,
+): Promise<boolean> {
+  try {
+    await requireIdentity(store, plan, { identities, signal });
+    return false;
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'IDENTITY_MISSING')) throw error;
+    return true;
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 import { capturedLater, describeLater } from './captured-later.ts';
 import { rangesOf } from './coverage.ts';
 import type { Inventory, TimelineInventory } from '../inventory.ts';
+import { missingAfterTimeline, missingDeltasWarning } from './missing-deltas.ts';
 import { timeNotRestorable } from './not-restorable.ts';
 import type { ResolvedTime } from './time-points.ts';
 import { Warning } from '../../base/warnings.ts';
@@ -32,6 +33,8 @@ export function describeTimeBehindEnd(
     );
   }
   const lastMs = end.toTimeMs ?? resolved.observedMs;
+  const missing = missingAfterTimeline(inventory, { timeline, revision, timeMs: lastMs }, { timeMs, only });
+  if (missing !== undefined) return [missingDeltasWarning(missing)];
   if (timeMs <= lastMs || resolved.fellBackFrom !== undefined) return [];
   return [new Warning('timeAfterLastCapture', { time, last: new Date(lastMs).toISOString() })];
 }

@@ -5,6 +5,7 @@ import { holesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts
 import { isOfCluster } from '../full-of-cluster.ts';
 import { reachedMsOf } from '../full-times.ts';
 import type { DeltaEntry, TimelineInventory } from '../inventory.ts';
+import { missingDeltasWarning, missingInTimeline, type MissingDeltas } from './missing-deltas.ts';
 import { describeGap, timeNotRestorable } from './not-restorable.ts';
 import { catchUpOf, recordedState } from './recorded-pause.ts';
 import { Warning } from '../../base/warnings.ts';
@@ -37,6 +38,8 @@ export interface ResolvedTime {
   uncertainTo?: { revision: number; timeMs: number; isCatchUp?: true };
   /** Set if the requested `timeMs` lies in a recorded pause with writes. `after` is the last revision of the catch-up. */
   pause?: { timeMs: number; fromMs: number; toMs: number; after: number };
+  /** Set if the deltas of the requested time have expired or cannot be read. */
+  missing?: MissingDeltas | undefined;
   /** A newer timeline that was skipped. It had begun by the requested time, but none of its revisions is known to have existed by then. */
   fellBackFrom?: number;
   /** Encrypted deltas that may contain more precise times, but that none of the given identities can decrypt. */
@@ -60,7 +63,7 @@ export function resolveTimeByPoints(
   // The newest timeline that was tried without a result.
   let skipped: number | undefined;
   for (const timeline of timelinesAt(timelines, timeMs)) {
-    const resolved = resolveInTimeline(timeline, timelines, seen.get(timeline.timeline) ?? [], timeMs);
+    const resolved = resolveInTimeline(timeline, timelines, seen.get(timeline.timeline), timeMs);
     if (resolved !== undefined) return skipped === undefined ? resolved : { ...resolved, fellBackFrom: skipped };
     skipped ??= timeline.timeline;
   }
@@ -156,7 +159,8 @@ export function describeResolved(resolved: ResolvedTime): Warning[] {
       new Warning('timeInPause', { ...times, timeline: resolved.timeline, before: resolved.revision, after }),
     );
   }
-  if (resolved.uncertainTo !== undefined) {
+  if (resolved.missing !== undefined) warnings.push(missingDeltasWarning(resolved.missing));
+  else if (resolved.uncertainTo !== undefined) {
     const { revision, timeMs, isCatchUp } = resolved.uncertainTo;
     warnings.push(
       new Warning('timeUncertain', {
@@ -172,13 +176,17 @@ export function describeResolved(resolved: ResolvedTime): Warning[] {
   return warnings;
 }
 
-/** Returns undefined if no restorable revision of this timeline is known to have existed by `timeMs`. Throws for a time in a gap. */
+/**
+ * Returns undefined if no restorable revision of this timeline is known to have existed by `timeMs`. Throws for a time in a gap.
+ * @param read The timestamps from the deltas around that time, or undefined if only the names of the objects are used.
+ */
 function resolveInTimeline(
   timeline: TimelineInventory,
   all: readonly TimelineInventory[],
-  seen: readonly CapturedTime[],
+  read: readonly CapturedTime[] | undefined,
   timeMs: number,
 ): ResolvedTime | undefined {
+  const seen = read ?? [];
   const points = timePoints(timeline, seen);
   const ranges = rangesOf(timeline);
   const next = points.find((point) => point.timeMs > timeMs);
@@ -203,9 +211,16 @@ function resolveInTimeline(
   // no times of their own, and any of them may have existed at `timeMs`.
   const hasExactNext = next.kind === 'seen';
   const uncertainEnd = catchUpAfter(timeline, points, found, timeMs).end ?? (hasExactNext ? undefined : next);
-  if (uncertainEnd === undefined) return resolved;
+  const stateAt = (point: TimePoint) => ({
+    timeline: timeline.timeline,
+    revision: point.revision,
+    timeMs: point.timeMs,
+  });
+  const missing = read && missingInTimeline(timeline, read, { timeMs, before: stateAt(found), after: stateAt(next) });
+  const inexact = { ...resolved, ...(missing && { missing }) };
+  if (uncertainEnd === undefined) return inexact;
   const uncertainTo = { revision: uncertainEnd.revision, timeMs: uncertainEnd.timeMs };
-  return { ...resolved, uncertainTo: hasExactNext ? { ...uncertainTo, isCatchUp: true } : uncertainTo };
+  return { ...inexact, uncertainTo: hasExactNext ? { ...uncertainTo, isCatchUp: true } : uncertainTo };
 }
 
 /** Looks for a catch-up after `timeMs`. Only a full snapshot from a working cluster shows which revision etcd had at its time. */
