@@ -74,7 +74,7 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
             reclaimBytesMin: minReclaimBytes,
             reclaimRatioMin: minReclaimPercent / 100,
             lagEntriesMax: settings.maintainerLagEntriesMax,
-            skipsUnmeasurableDisks: task.cause !== 'request',
+            isScheduled: task.cause !== 'request',
           },
           startBeforeMs: windowEndOf(task, spec.defrag, runningSinceMs),
           defragTimeoutMs: spec.timeouts.defragMs,

@@ -55,7 +55,7 @@ describe('nextDefragStep', () => {
     const steps: string[] = [];
     for (;;) {
       const step = nextDefragStep(state, done, limits);
-      assert(step.kind !== 'no-room' && step.kind !== 'unmeasurable');
+      assert(step.kind !== 'no-room' && step.kind !== 'risky');
       if (step.kind === 'finished' || step.kind === 'refuse') {
         steps.push(step.kind);
         break;
@@ -169,7 +169,7 @@ describe('nextDefragStep', () => {
         let moves = 0;
         for (let turn = 0; turn <= shapes.length + 1; turn++) {
           const step = nextDefragStep(view(...build()), new Set(done), limits);
-          assert(step.kind !== 'no-room' && step.kind !== 'unmeasurable');
+          assert(step.kind !== 'no-room' && step.kind !== 'risky');
           if (step.kind === 'refuse') throw new Error(step.reasons.join());
           if (step.kind === 'finished') break;
           if (step.kind === 'move-leader') {

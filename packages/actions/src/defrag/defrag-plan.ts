@@ -1,5 +1,6 @@
 import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 import { findDiskShortage, type DiskShortage } from './disk-space.ts';
+import { findRisk, type MemberRisk } from './scheduled-risk.ts';
 
 export interface DefragLimits {
   /** The minimum number of bytes in free pages for a member to be defragmented. */
@@ -8,8 +9,8 @@ export interface DefragLimits {
   reclaimRatioMin: number;
   /** Maximum lag in raft entries of a healthy member. */
   lagEntriesMax: number;
-  /** True for a scheduled run, which skips a local member whose free disk space is unknown. etcd may crash if its disk fills up. */
-  skipsUnmeasurableDisks?: boolean;
+  /** True for a run that no user has requested. It skips the members that a defragmentation could harm (`findRisk`). */
+  isScheduled?: boolean;
 }
 
 /**
@@ -20,7 +21,7 @@ export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 export type DefragStep =
   | { kind: 'finished'; left: LeftAlone[] }
   | { kind: 'no-room'; skipped: DiskShortage[] }
-  | { kind: 'unmeasurable'; name: string; path: string }
+  | { kind: 'risky'; skipped: MemberRisk[] }
   | { kind: 'refuse'; reasons: string[]; isFull?: boolean }
   | { kind: 'defragment'; member: MemberView; reclaimBytes: number }
   | { kind: 'move-leader'; from: MemberView; to: MemberView };
@@ -40,21 +41,18 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
 
   const isFull = hasNoSpace(view);
   const remaining = view.members.filter((member) => !done.has(member.id));
-  // `fragmented` members are worth defragmenting. They are `eligible` if their disk allows it too.
+  // `fragmented` members are worth defragmenting. They are `eligible` if their disk and their version allow it too.
   const fragmented = remaining.filter((member) => skipReason(member, isFull, limits) === undefined);
-  const unmeasurablePath = ({ disk }: MemberView): string | undefined =>
-    limits.skipsUnmeasurableDisks === true && disk?.kind === 'unmeasurable' ? disk.path : undefined;
-  const eligible = fragmented.filter(
-    (member) => (findDiskShortage(member, view) ?? unmeasurablePath(member)) === undefined,
-  );
+  const riskOf = (member: MemberView) => (limits.isScheduled === true ? findRisk(member) : undefined);
+  const eligible = fragmented.filter((member) => (findDiskShortage(member, view) ?? riskOf(member)) === undefined);
   if (eligible.length === 0) {
-    // Nothing can be defragmented. Report why: too little disk space, an unmeasurable disk, or a full cluster with nothing to free.
-    const skipped = fragmented.flatMap((member) => findDiskShortage(member, view) ?? []);
-    if (skipped.length > 0) return { kind: 'no-room', skipped };
-    const [unmeasured] = fragmented;
-    if (unmeasured !== undefined) {
-      return { kind: 'unmeasurable', name: unmeasured.name, path: unmeasurablePath(unmeasured)! };
+    // Nothing can be defragmented. Report why: too little disk space, a risk, or a full cluster with nothing to free.
+    const shortages = fragmented.flatMap((member) => findDiskShortage(member, view) ?? []);
+    const risks = fragmented.flatMap((member) => (findDiskShortage(member, view) ? [] : (riskOf(member) ?? [])));
+    if (risks.length > 0) {
+      return { kind: 'risky', skipped: [...shortages.map((one) => ({ kind: 'no-room' as const, ...one })), ...risks] };
     }
+    if (shortages.length > 0) return { kind: 'no-room', skipped: shortages };
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',

@@ -144,7 +144,7 @@ test('a scheduled run says how to measure the disk that it has skipped, and is n
   await using member = await withLocalMember();
   member.flags = ['--data-dir=/', '--wal-dir=/'];
   using _disk = fakeDisk(() => 1, { sizeBytes: 0 });
-  const limits = { reclaimBytesMin: 2 * MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000, skipsUnmeasurableDisks: true };
+  const limits = { reclaimBytesMin: 2 * MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000, isScheduled: true };
   await expect(defragment(etcd, { limits })).rejects.toMatchObject({
     code: 'DEFRAG_REFUSED',
     message: expect.stringMatching(/skipped m2.* at \/ cannot be measured/),

@@ -6,7 +6,8 @@ import { MemberReader } from '@etcd-ops/health/members';
 import { hasNoSpace, observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember, memberHarmed } from './defragment-member.ts';
-import { skippedAsUnmeasurable, skippedForDiskSpace } from './disk-space.ts';
+import { skippedForDiskSpace } from './disk-space.ts';
+import { skippedAsRisky } from './scheduled-risk.ts';
 
 export interface DefragOptions {
   limits: DefragLimits;
@@ -93,7 +94,7 @@ class DefragRun {
       // Only a cluster that cannot be read is refused here. `nextDefragStep` checks the health of the members itself.
       if (view === undefined) throw this.#refused(problems);
       const step = nextDefragStep(await this.#withDisks(view), this.#done, this.#options.limits);
-      const hasWork = step.kind !== 'refuse' && step.kind !== 'finished';
+      const hasWork = step.kind === 'defragment' || step.kind === 'move-leader';
       if (hasWork && this.#isPastDeadline()) {
         const remaining = view.members.filter(({ id }) => !this.#done.has(id));
         this.#results.push(...remaining.map((member) => leftAlone(member, 'the time window is over')));
@@ -108,8 +109,8 @@ class DefragRun {
       switch (step.kind) {
         case 'no-room':
           throw skippedForDiskSpace(step.skipped, this.#describeProgress());
-        case 'unmeasurable':
-          throw skippedAsUnmeasurable(step, this.#describeProgress());
+        case 'risky':
+          throw skippedAsRisky(step.skipped, this.#describeProgress());
         case 'refuse':
           throw this.#refused(step.reasons, step.isFull);
         case 'finished':

@@ -34,17 +34,18 @@ test.for<[string, number, (number | undefined)[], bigint[], string]>([
 
 test.for<[string, boolean, bigint[], string]>([
   ['a scheduled run defragments the remote members', true, [], 'defragment m3'],
-  ['it skips the local one', true, [1n, 3n], 'unmeasurable m2'],
+  ['it skips the local one', true, [1n, 3n], 'risky m2'],
   ['it ends well if that one has nothing to gain', true, [1n, 2n, 3n], 'finished'],
   ['a request defragments it', false, [1n, 3n], 'defragment m2'],
-])('beside a disk that cannot be measured, %s', async ([, skipsUnmeasurableDisks, done, expected]) => {
+])('beside a disk that cannot be measured, %s', async ([, isScheduled, done, expected]) => {
   using etcd = new ModelEtcd([1, 2, 3].map(() => ({ dbBytes: 40 * MB, dbInUseBytes: 18 * MB })));
+  etcd.version = '3.5.17';
   using reader = new MemberReader(etcd.context.access);
   const view = await observeCluster(reader);
   view.members[1]!.disk = { kind: 'unmeasurable', path: '/data' };
   view.members[2]!.disk = { kind: 'not-found', guess: undefined };
-  const step = nextDefragStep(view, new Set(done), { ...LIMITS, skipsUnmeasurableDisks });
-  const name = step.kind === 'defragment' ? step.member.name : step.kind === 'unmeasurable' ? step.name : '';
+  const step = nextDefragStep(view, new Set(done), { ...LIMITS, isScheduled });
+  const name = step.kind === 'defragment' ? step.member.name : step.kind === 'risky' ? step.skipped[0]!.name : '';
   expect(`${step.kind} ${name}`.trim()).toBe(expected);
 });
 

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
-import { defragBytes, HOW_TO_MEASURE } from '@etcd-ops/health';
+import { defragBytes } from '@etcd-ops/health';
 import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 
 export interface DiskShortage {
@@ -59,21 +59,6 @@ export function skippedForDiskSpace(skipped: readonly DiskShortage[], soFar: str
     remedy: (say) => ({
       en: `Free up disk space on that host, and check the other hosts, whose disks cannot be measured from here. Then run ${say.command('recover', 'space')}. If you know that a second copy of the database fits, run ${say.command('recover', 'space', '--skip-disk-check')}; a member whose disk fills up may crash.`,
       zh: `请在该主机上腾出空间，并检查其他主机（从这里看不到它们的磁盘）。然后运行 ${say.command('recover', 'space')}。若确知放得下副本，可运行 ${say.command('recover', 'space', '--skip-disk-check')}；磁盘写满的成员可能崩溃。`,
-    }),
-    isFinal: true,
-  });
-}
-
-/** Returns the error for a scheduled run that skipped a member on this host, because the free space at `path` is unknown. */
-export function skippedAsUnmeasurable({ name, path }: { name: string; path: string }, soFar: string): EtcdOpsError {
-  return new EtcdOpsError('DEFRAG_REFUSED', {
-    message: {
-      en: `The scheduled defragmentation skipped ${name}, because the free space on its disk at ${path} cannot be measured; ${soFar}`,
-      zh: `定时碎片整理跳过了 ${name}，因为无法测量其磁盘 ${path} 的可用空间`,
-    },
-    remedy: (say) => ({
-      en: `${HOW_TO_MEASURE.en} Until the disk can be measured, check that the disk can hold a second copy of the database, and run ${say.command('recover', 'space', '--defragment')}.`,
-      zh: `${HOW_TO_MEASURE.zh}在此之前，请确认该磁盘放得下数据库的第二份副本，再运行 ${say.command('recover', 'space', '--defragment')}。`,
     }),
     isFinal: true,
   });
