@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
-import { expect, test, vi } from 'vitest';
-import { processStart } from './process-start.ts';
+import fs, { existsSync, readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { pidNamespaceId, processStart, processState } from './process-start.ts';
 
 test('a process has the same start until it ends', async () => {
   const child = spawn('sleep', ['600']);
@@ -30,4 +31,18 @@ test('a zombie has no start time', async (context) => {
   } finally {
     parent.kill('SIGKILL');
   }
+});
+
+test.for(['EMFILE', 'EACCES', 'ENOENT'])('a process whose entry in /proc gives %s is not dead', (code, { skip }) => {
+  if (!existsSync('/proc/self')) skip('needs /proc');
+  const owner = { pid: process.pid, start: processStart(process.pid), place: pidNamespaceId() };
+  expect([processState(owner), processState({ ...owner, start: '1' })]).toEqual(['running', 'dead']);
+  const realRead = readFileSync;
+  onTestFinished(syncBuiltinESMExports);
+  using _read = vi.spyOn(fs, 'readFileSync').mockImplementation((path, options) => {
+    if (String(path).endsWith('/stat')) throw Object.assign(new Error(code), { code });
+    return realRead(path, options);
+  });
+  syncBuiltinESMExports();
+  expect([processState(owner), processState({ ...owner, pid: 2 ** 30 })]).toEqual(['unknown', 'dead']);
 });

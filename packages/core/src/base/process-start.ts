@@ -13,13 +13,47 @@ export const UNKNOWN_START = 'unknown';
 /** Returns a process's start time, which distinguishes it from a later one with its pid. It is undefined for no process or a zombie. */
 export function processStart(pid: number): string | undefined {
   try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    // The fields after the command name begin with the state. Index 19 is `starttime` (proc_pid_stat(5)).
-    return EXITED_STATES.includes(fields[0]!) ? undefined : fields[19];
+    return readStart(pid);
   } catch {
     // With /proc, a missing file means that the process is gone. Without /proc, only its existence can be checked.
     return hasProc() || !processExists(pid) ? undefined : UNKNOWN_START;
+  }
+}
+
+function readStart(pid: number): string | undefined {
+  const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  // The fields after the command name begin with the state. Index 19 is `starttime` (proc_pid_stat(5)).
+  return EXITED_STATES.includes(fields[0]!) ? undefined : fields[19];
+}
+
+/** Identifies a process in a marker file or a record. Pids are comparable only within one PID namespace and boot. */
+export interface ProcessIdentity {
+  pid: number;
+  /** The result of `processStart`. */
+  start: string;
+  /** The result of `pidNamespaceId`. */
+  place: string;
+}
+
+/**
+ * Returns whether a recorded process still runs. The state is unknown for a process on another host or in another container, and for one
+ * whose entry in /proc cannot be read. The mount option `hidepid` hides those of other users (proc(5)).
+ */
+export function processState({
+  pid,
+  start,
+  place,
+}: {
+  [Field in keyof ProcessIdentity]?: ProcessIdentity[Field] | undefined;
+}): 'running' | 'dead' | 'unknown' {
+  if (pid === undefined || !start || !place || place !== pidNamespaceId()) return 'unknown';
+  try {
+    // The start time differs if the pid has been reused.
+    return readStart(pid) === start ? 'running' : 'dead';
+  } catch {
+    if (!processExists(pid)) return 'dead';
+    return hasProc() ? 'unknown' : 'running';
   }
 }
 

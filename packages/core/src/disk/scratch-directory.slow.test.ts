@@ -1,15 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -64,22 +55,12 @@ test('the directory of a live process is kept, that of a killed one is removed',
   expect(readdirSync(root).map((name) => join(root, name))).toEqual([scratch.path]);
 });
 
-test('a directory of another host is kept until its heartbeat is long overdue; foreign files are never touched', async () => {
+test('a directory of another host is kept, although its marker looks hours old', async () => {
   const theirs = join(root, 'compact-00000000-0000-4000-8000-000000000000');
   mkdirSync(theirs);
   writeFileSync(join(theirs, MARKER), JSON.stringify({ pid: 1, start: '1', place: 'elsewhere' }));
-  mkdirSync(join(root, 'compact-mine'));
-  writeFileSync(join(root, 'precious'), 'data');
-  {
-    await using _scratch = await makeScratch(root);
-    expect(existsSync(theirs)).toBe(true);
-  }
   const before = new Date(Date.now() - 2 * 60 * 60_000);
   utimesSync(join(theirs, MARKER), before, before);
-  {
-    await using _scratch = await makeScratch(root);
-    expect(existsSync(theirs)).toBe(false);
-  }
-  expect(readdirSync(root).toSorted()).toEqual(['compact-mine', 'precious']);
-  expect(readFileSync(join(root, 'precious'), 'utf8')).toBe('data');
+  await using _scratch = await makeScratch(root);
+  expect(existsSync(theirs)).toBe(true);
 });

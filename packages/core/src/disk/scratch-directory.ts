@@ -1,39 +1,23 @@
 import { randomUUID } from 'node:crypto';
-import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import { keepTouched } from '../base/keep-touched.ts';
 import { makeDirectories } from '../base/make-directories.ts';
-import { pidNamespaceId, processStart } from '../base/process-start.ts';
+import { pidNamespaceId, processStart, type ProcessIdentity } from '../base/process-start.ts';
+import { HEARTBEAT_MS, MARKER_FILE, removeAbandoned } from './abandoned-scratch.ts';
 import type { Shortage } from './disk-reserve.ts';
 import { adviseOtherFolder, describeShortage } from './describe-shortage.ts';
 import { SCRATCH_PREFIX, SpaceGuard } from './space-guard.ts';
 import { systemFolderFor, temporaryFolder, temporarySettings } from './temporary-folder.ts';
 
-const SCRATCH_NAME = new RegExp(`^${SCRATCH_PREFIX}[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`);
-const MARKER_FILE = 'etcd-ops-compact.json';
 const SPACE_POLL_MS = 100;
-const HEARTBEAT_MS = 30_000;
-/**
- * A temporary directory is considered abandoned after this time without a heartbeat. The heartbeat matters only if the directory's owner
- * runs on another host or in another container. Otherwise the owning process is checked directly.
- */
-const SILENT_MS_MAX = 60 * 60_000;
 
 /**
  * The directory in which this process most recently created a temporary directory. "Disk full" messages name it, because the system's error
  * for a failed write includes no path.
  */
 let lastRoot: string | undefined;
-
-/** Identifies the process that uses a temporary directory. Pids are comparable only within one PID namespace and boot. */
-interface Marker {
-  pid: number;
-  /** The result of `processStart`. */
-  start: string;
-  /** The result of `pidNamespaceId`. */
-  place: string;
-}
 
 /** A scratch directory of a job. The total size of the files in `path` is limited, and they are deleted when this object is disposed. */
 export interface ScratchDirectory extends AsyncDisposable {
@@ -59,7 +43,11 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
   const advice = adviseOtherFolder(temporarySettings());
   try {
     await makeDirectories(path, 0o700);
-    const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: pidNamespaceId() };
+    const marker: ProcessIdentity = {
+      pid: process.pid,
+      start: processStart(process.pid) ?? '',
+      place: pidNamespaceId(),
+    };
     await writeFile(join(path, MARKER_FILE), JSON.stringify(marker));
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
@@ -69,7 +57,7 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
       cause: error,
     });
   }
-  await removeLeftBehind(root, path);
+  await removeAbandoned(root);
   const heartbeat = keepTouched(join(path, MARKER_FILE), HEARTBEAT_MS);
   const refuse = (shortage: Shortage) => new EtcdOpsError('DISK_FAILED', describeShortage(root, shortage, advice));
   const guard = outerGuard ?? new SpaceGuard(path, refuse);
@@ -82,7 +70,8 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
       heartbeat[Symbol.dispose]();
       // Dispose of the space guard last, so that the files count against this job's disk space until they are deleted.
       using _guard = guard === outerGuard ? undefined : guard;
-      await rm(path, { recursive: true, force: true });
+      // Another job may add a sighting to the directory while it is being deleted.
+      await rm(path, { recursive: true, force: true, maxRetries: 3 });
     },
   };
 }
@@ -143,27 +132,4 @@ export function explainFullDisk(error: unknown): unknown {
 
 export function isDiskFull(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
-}
-
-/** Removes abandoned directories. Errors are ignored, so that the cleanup cannot fail the new run. */
-async function removeLeftBehind(root: string, own: string): Promise<void> {
-  for (const name of await readdir(root).catch(() => [])) {
-    const path = join(root, name);
-    if (!SCRATCH_NAME.test(name) || path === own || !(await isLeftBehind(path))) continue;
-    await rm(path, { recursive: true, force: true }).catch(() => undefined);
-  }
-}
-
-async function isLeftBehind(path: string): Promise<boolean> {
-  const marker = join(path, MARKER_FILE);
-  try {
-    const { pid, start, place } = JSON.parse(await readFile(marker, 'utf8')) as Partial<Marker>;
-    // In the same PID namespace, the process itself can be checked. Otherwise only its heartbeat can.
-    if (place === pidNamespaceId() && place !== '' && pid !== undefined) return processStart(pid) !== start;
-    return (await stat(marker)).mtimeMs < Date.now() - SILENT_MS_MAX;
-  } catch {
-    // The directory has no marker file. Either its process was killed right after creating it, or that process is writing the marker now.
-    const stats = await stat(path).catch(() => undefined);
-    return stats !== undefined && stats.mtimeMs < Date.now() - SILENT_MS_MAX;
-  }
 }

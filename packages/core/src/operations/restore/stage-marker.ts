@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { writeFileAtomic } from '../../base/atomic-file.ts';
 import { keepTouched } from '../../base/keep-touched.ts';
 import { tryReadJson } from '../../base/lenient-json.ts';
-import { pidNamespaceId, processStart } from '../../base/process-start.ts';
+import { pidNamespaceId, processStart, processState } from '../../base/process-start.ts';
 
 /** The file that identifies the process that owns a working directory (`work` below), in which a restore builds its result. */
 export const MARKER = 'etcd-ops-restore.json';
@@ -124,9 +124,8 @@ export async function isAtWork(
   // PID namespace of this process.
   const pidNamespace = marker.place ?? (host === hostname() ? ownNamespace : '');
   // In the same namespace, check the process directly. Its start time tells it apart from a later process with the same PID.
-  if (pidNamespace === ownNamespace && ownNamespace !== '' && start !== undefined) {
-    return pid !== process.pid && processStart(pid) === start;
-  }
+  const state = processState({ pid, start, place: pidNamespace });
+  if (state !== 'unknown') return state === 'running' && pid !== process.pid;
   // A marker without an ID has no separate heartbeat file.
   const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
   const firstHeartbeatMs = await modifiedMs(path);

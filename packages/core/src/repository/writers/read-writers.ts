@@ -1,4 +1,4 @@
-import { pidNamespaceId, processStart } from '../../base/process-start.ts';
+import { pidNamespaceId, processState } from '../../base/process-start.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { deleteUnlessLocked } from '../end-record.ts';
@@ -69,7 +69,9 @@ export async function readWriters(
 
 /** Returns whether the daemon of a record may still be running. Like `modifiedAtMs`, `nowMs` must be by the store's clock. */
 export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
-  return record.state !== 'ended' && nowMs - modifiedAtMs <= record.ttlMs && !isKnownDead(record.process);
+  return (
+    record.state !== 'ended' && nowMs - modifiedAtMs <= record.ttlMs && processState(record.process ?? {}) !== 'dead'
+  );
 }
 
 /**
@@ -102,15 +104,7 @@ export function storingMs(deltaPeriodMs: number): number {
  */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;
-  return state === 'ended' && nowMs - modifiedAtMs < graceMs && !isKnownDead(process);
-}
-
-/** Returns whether a daemon's process has certainly exited. Only a process on this machine and in this PID namespace can be checked. */
-function isKnownDead(process: WriterRecord['process']): boolean {
-  // `place` identifies the machine and the PID namespace, and is empty if that is unknown.
-  if (process === undefined || process.place === '' || process.place !== pidNamespaceId()) return false;
-  // The start time differs if the PID has been reused, and is undefined if the process is gone.
-  return processStart(process.pid) !== process.start;
+  return state === 'ended' && nowMs - modifiedAtMs < graceMs && processState(process ?? {}) !== 'dead';
 }
 
 /**
