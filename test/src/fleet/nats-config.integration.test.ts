@@ -36,7 +36,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     await writeNatsConfig({ ...options(dir.path), node: ['n1=10.0.0.1', 'n2=10.0.0.2', 'n3=10.0.0.3'] });
     for (const name of ['n1', 'n2', 'n3']) check(dir.file(`${name}.conf`));
     expect(readFileSync(dir.file('n2.conf'), 'utf8')).toMatch(
-      /routes: \[\s+"nats-route:\/\/10\.0\.0\.1:6222"\s+"nats-route:\/\/10\.0\.0\.3:6222"\s+\]/,
+      /routes: \[\s+"nats-route:\/\/routes:([\w-]{32})@10\.0\.0\.1:6222"\s+"nats-route:\/\/routes:\1@10\.0\.0\.3:6222"\s+\]/,
     );
   });
 

@@ -26,7 +26,7 @@ export function startNodes(dir: string, options: { version: string; nkeySeed: st
         .replace('"0.0.0.0:6222"', `"127.0.0.1:${routePort}"`)
         .replace(WITHOUT_ROUTE_POOL, (line) => (hasRoutePool ? line.slice(2) : line));
       return Object.values(HOSTS).reduce(
-        (text, host, index) => text.replace(`//${host}:6222`, `//127.0.0.1:${routePorts[index]!}`),
+        (text, host, index) => text.replace(`@${host}:6222`, `@127.0.0.1:${routePorts[index]!}`),
         lines,
       );
     },

@@ -1,5 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, bytes, choice, directory, file, list, text } from '../options/flag.ts';
+import { boolean, bytes, choice, directory, file, list, optionalBoolean, text } from '../options/flag.ts';
 
 /** `etcd-ops nats-config`: prints the NATS configuration for a fleet, with the least permissions for each service. */
 export const natsConfigCommand = defineCommand({
@@ -29,7 +29,8 @@ export const natsConfigCommand = defineCommand({
       en: 'nodes of a NATS cluster: n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
       zh: 'NATS 集群的节点，如 n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
     }),
-    routePassword: boolean({
+    routePassword: optionalBoolean({
+      defaultText: { en: 'on for a new NATS cluster', zh: '新的 NATS 集群默认开启' },
       en: 'require a password for connections between NATS nodes; turn this on or off on all nodes at the same time',
       zh: '节点之间互联需要密码；须同时更改所有节点',
     }),

@@ -28,6 +28,13 @@ export function secretsInKubernetes(namespace: string): NatsSecrets {
   const locationOf = (owner: string): string => `Secret ${namespace}/${nameOf(owner)}`;
   return {
     locationOf,
+    async find({ owner, name }) {
+      try {
+        return valueOf(await readSecret(api, { namespace, name: nameOf(owner) }), name);
+      } catch (error) {
+        throw failed(locationOf(owner), error);
+      }
+    },
     async keep(wanted) {
       for (let attempt = 1; ; attempt++) {
         try {
@@ -83,14 +90,9 @@ async function readOrStore(
   location: { namespace: string; name: string },
   { name, create, rotate }: WantedSecret,
 ): Promise<string> {
-  const existing = await api.readNamespacedSecret(location).catch((error: unknown) => {
-    if (httpStatus(error) === 404) return undefined;
-    throw error;
-  });
-  const storedSecret = Buffer.from(existing?.data?.[name] ?? '', 'base64')
-    .toString()
-    .trim();
-  if (storedSecret !== '' && !rotate) return storedSecret;
+  const existing = await readSecret(api, location);
+  const storedSecret = valueOf(existing, name);
+  if (storedSecret !== undefined && !rotate) return storedSecret;
   const secret = create();
   const resourceVersion = existing?.metadata?.resourceVersion;
   const body: V1Secret = {
@@ -109,6 +111,24 @@ async function readOrStore(
     setHeaderOptions('Content-Type', PatchStrategy.ServerSideApply),
   );
   return secret;
+}
+
+async function readSecret(
+  api: CoreV1Api,
+  location: { namespace: string; name: string },
+): Promise<V1Secret | undefined> {
+  return await api.readNamespacedSecret(location).catch((error: unknown) => {
+    if (httpStatus(error) === 404) return undefined;
+    throw error;
+  });
+}
+
+function valueOf(secret: V1Secret | undefined, name: string): string | undefined {
+  return (
+    Buffer.from(secret?.data?.[name] ?? '', 'base64')
+      .toString()
+      .trim() || undefined
+  );
 }
 
 function httpStatus(error: unknown): number | undefined {

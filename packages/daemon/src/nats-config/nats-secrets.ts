@@ -1,7 +1,10 @@
+import { randomBytes } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+
+const PASSWORD_BYTES = 24;
 
 export interface WantedSecret {
   /** The NATS role that the secret belongs to, such as `uploader`, or `routes` for the connections between NATS servers. */
@@ -14,6 +17,8 @@ export interface WantedSecret {
 
 /** Where the secrets of NATS users are kept. */
 export interface NatsSecrets {
+  /** Returns the existing secret, or undefined if there is none. */
+  find(secret: Pick<WantedSecret, 'owner' | 'name'>): Promise<string | undefined>;
   /** Returns the existing secret, or stores and returns a new one. */
   keep(wanted: WantedSecret): Promise<string>;
   /** Returns the secret's folder or Kubernetes Secret, for messages. */
@@ -22,11 +27,16 @@ export interface NatsSecrets {
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }
 
+export function createPassword(): string {
+  return randomBytes(PASSWORD_BYTES).toString('base64url');
+}
+
 /** Keeps the secret of each NATS user in a separate folder, so that each folder can be mounted as its own volume. */
 export function secretsInFolder(directory: string): NatsSecrets {
   const locationOf = (owner: string): string => join(directory, owner);
   return {
     locationOf,
+    find: ({ owner, name }) => readSecretFile(join(locationOf(owner), name)),
     async keep({ owner, name, create, rotate }) {
       const path = join(locationOf(owner), name);
       const found = rotate ? undefined : await readSecretFile(path);
@@ -49,7 +59,7 @@ export function secretsInFolder(directory: string): NatsSecrets {
 }
 
 /** Returns undefined if the file is missing or empty. */
-async function readSecretFile(path: string): Promise<string | undefined> {
+export async function readSecretFile(path: string): Promise<string | undefined> {
   try {
     const text = (await readFile(path, 'utf8')).trim();
     return text === '' ? undefined : text;
