@@ -5,6 +5,7 @@ import { baseSettings, type BaseSettings } from './config/base-settings.ts';
 import { loadServiceConfig, unknownVariables, type Environment } from './config/load-config.ts';
 import { processEnvironment } from './config/process-environment.ts';
 import { connect, connectBuses, type ConnectAs } from './connect-buses.ts';
+import { defaultHttpHost } from './default-http-host.ts';
 import { startHealthServer } from './health-server.ts';
 import { limitsOfPod } from './limits-of-pod.ts';
 import { createLogger, type Logger } from './logger.ts';
@@ -116,7 +117,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
     health: () => running.service?.health() ?? { live: true, ready: false, detail: 'connecting to NATS' },
   };
   await using _health = await startHealthServer({
-    host: common.httpHost,
+    host: common.httpHost ?? defaultHttpHost(),
     port: common.httpPort,
     services: [healthProxy],
     metrics,

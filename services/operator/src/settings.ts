@@ -29,7 +29,7 @@ export const operatorSettings = z.object({
     .url({ protocol: /^https$/ })
     .describe('The address at which restore Jobs download backups from the operator.'),
   operatorPort: integerSetting({ min: 1, max: 65_535, default: 9443 }).describe(
-    'The port on which the operator serves backups to restore Jobs, on the address that ETCD_OPS_HTTP_HOST specifies.',
+    'The port on which the operator serves backups to restore Jobs, on all addresses unless ETCD_OPS_HTTP_HOST specifies one.',
   ),
   operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
     'The maximum size in bytes of the changes that wait in NATS to be uploaded, for each EtcdBackup. JetStream reserves this space.',

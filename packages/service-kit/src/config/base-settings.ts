@@ -47,8 +47,10 @@ export const baseSettings = z.object({
   ),
   httpHost: z
     .string()
-    .default('0.0.0.0')
-    .describe('The address on which `/livez`, `/readyz` and `/metrics` are served.'),
+    .optional()
+    .describe(
+      'The address on which `/livez`, `/readyz` and `/metrics` are served. The default is 0.0.0.0 in Docker, Podman and Kubernetes, and 127.0.0.1 elsewhere.',
+    ),
   metricsCompat: z
     .enum(METRICS_COMPAT)
     .default('off')

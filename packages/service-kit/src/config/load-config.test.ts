@@ -54,7 +54,6 @@ describe('loadServiceConfig', () => {
   it('has a default for every common setting', () => {
     expect(loadServiceConfig({}, baseSettings)).toMatchObject({
       httpPort: 0,
-      httpHost: '0.0.0.0',
       logLevel: 'info',
       drainTimeoutMs: 25_000,
     });

@@ -50,7 +50,8 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
       response.writeHead(500).end(JSON.stringify(failure));
     });
   });
-  await once(server.listen(settings.operatorPort, settings.httpHost), 'listening');
+  // Restore Jobs connect from other pods, even if the operator runs outside a container.
+  await once(server.listen(settings.operatorPort, settings.httpHost ?? '0.0.0.0'), 'listening');
   return {
     certificate,
     async [Symbol.asyncDispose]() {
