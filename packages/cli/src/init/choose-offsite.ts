@@ -1,7 +1,13 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { DestinationSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, KEY_NAMES, readReplicaReceipt, readStoreEnvironment } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  KEY_NAMES,
+  readReplicaReceipt,
+  readStoreEnvironment,
+  type StoreEnvironment,
+} from '@etcd-ops/core';
 import { isInStore } from '@etcd-ops/daemon';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { HostSecrets } from '../store/host-secrets.ts';
@@ -10,7 +16,7 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer, NON_INTERACTIVE } from './questions.ts';
 import { askForKeys, askForServer, type ReachedStore } from './reach-store.ts';
-import { renewCredentials } from './renew-credentials.ts';
+import { givenCredentials, renewCredentials } from './renew-credentials.ts';
 import { adoptOffsite } from './shared-secrets.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import { takeCredentials, textOf } from './shell-credentials.ts';
@@ -104,9 +110,10 @@ async function chooseConnection(
   // If the primary and the off-site store have the same provider, that provider's environment variables belong to the primary store.
   const offsiteOnly = location.provider === options.storageProvider ? undefined : fromShell;
   // The shell's credentials may renew the saved ones, if they are meant for the off-site store or if both stores share a key.
-  const renewal =
-    offsiteOnly ?? (hadSameKeys(draft) ? { ...fromShell, endpoint: undefined, region: undefined } : undefined);
-  if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);
+  if (draft.earlier.has('offsiteBucket')) {
+    if (offsiteOnly !== undefined) await renewCredentials(context, 'offsite', offsiteOnly);
+    else if (hadSameKeys(draft)) await renewSharedKey(context, fromShell);
+  }
   // This host has already been set up for this bucket.
   if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
   // The off-site store uses the connection of the primary store.
@@ -131,6 +138,35 @@ async function chooseConnection(
     takeCredentials(draft, 'offsite', { ...source, path: undefined });
   } else await askForKeys(context, KEY_NAMES[location.provider], 'offsite');
   return draft.has('offsiteCredentialsFile');
+}
+
+/** Renews the off-site store's copy of the primary store's access key. @throws EtcdOpsError USAGE if a replaced key would stay in use. */
+async function renewSharedKey(context: InitContext, fromShell: StoreEnvironment): Promise<void> {
+  const { given, draft } = context;
+  const isMoved = (['bucket', 'storeEndpoint', 'storeAccount'] as const).some(
+    (key) => draft.get(key) !== draft.earlier.get(key)?.[0],
+  );
+  const hasFlag = givenCredentials(given, 'store') !== undefined;
+  await renewCredentials(
+    context,
+    'offsite',
+    { ...fromShell, endpoint: undefined, region: undefined },
+    isMoved || hasFlag,
+  );
+  const isOffsiteChosen = given.offsiteCredentialsFile !== undefined || draft.credentialSources.has('offsite');
+  if (!given.overwrite || !hasFlag || isMoved || isOffsiteChosen) return;
+  const saved = draft.get('offsiteCredentialsFile');
+  if (saved === undefined || textOf(given.storeCredentialsFile ?? '') === textOf(saved)) return;
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `The off-site store would keep using the access key that this command replaces, from ${saved}`,
+      zh: `异地存储会继续使用 ${saved} 中的访问密钥，而本命令要替换的正是该密钥`,
+    },
+    remedy: {
+      en: 'Nothing was changed. Add --offsite-credentials-file, with the new credentials or with that file.',
+      zh: '未做任何更改。请加上 --offsite-credentials-file，给出新的凭证或上述文件。',
+    },
+  });
 }
 
 /** Returns whether the primary and off-site stores have used the same access key so far. If so, a new key replaces it for both stores. */

@@ -40,6 +40,8 @@ interface Scene {
   isOwnFile?: true;
   /** No credentials are saved. */
   hasRole?: true;
+  /** The off-site store has a copy of the saved key. */
+  hasSharedKey?: true;
   isWorkstation?: true;
   answer?: boolean;
 }
@@ -51,6 +53,8 @@ async function repeatInit(scene: Scene) {
   mkdirSync(dir.file('config.secrets'));
   const file = dir.file(scene.isOwnFile ? 'own.json' : `config.secrets/${of}-credentials`);
   writeFileSync(file, `${JSON.stringify(saved)}\n`);
+  const copy = dir.file('config.secrets/offsite-credentials');
+  if (scene.hasSharedKey) writeFileSync(copy, readFileSync(file));
   const webhook = dir.file('config.secrets/notify-url');
   writeFileSync(webhook, 'https://old.invalid\n');
   const settings = {
@@ -58,6 +62,11 @@ async function repeatInit(scene: Scene) {
     ...(of === 'store' ? { bucket: 's3://backups' } : { bucket: dir.path, offsiteBucket: 's3://backups' }),
     [`${of}Endpoint`]: s3.endpoint,
     ...(scene.hasRole ? {} : { [`${of}CredentialsFile`]: file }),
+    ...(scene.hasSharedKey && {
+      offsiteBucket: 's3://second',
+      offsiteEndpoint: s3.endpoint,
+      offsiteCredentialsFile: copy,
+    }),
     clusterName: 'test',
     ...(scene.isWorkstation ? {} : { standby: 'true' }),
     stateDir: dir.file('state'),
@@ -80,17 +89,17 @@ async function repeatInit(scene: Scene) {
   };
   takeGivenSettings(context);
   removeReceivers(context);
-  const reached = await orError(() => reachStore(context));
-  if (!isEtcdOpsError(reached)) {
+  const outcome = await orError(async () => {
+    const reached = await reachStore(context);
+    await using _store = { [Symbol.asyncDispose]: async () => await reached.store.close?.() };
     await chooseOffsite(context, { ...reached, name: 'test' }, undefined);
     await planMove(context, { name: 'test' }, false);
-    await reached.store.close?.();
-  }
+  });
   expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(saved);
   return {
     ...context,
     file,
-    failure: isEtcdOpsError(reached) ? reached.message : undefined,
+    failure: isEtcdOpsError(outcome) ? outcome.message : undefined,
     key: JSON.parse(draft.readSecret(`${of}CredentialsFile`) ?? 'null') as unknown,
     replaced: draft.replaced(),
     notes: draft.notTaken.map(({ en }) => en).join('\n'),
@@ -122,6 +131,23 @@ test.for<[string, Scene]>([
   ['init again with --overwrite', { flags: '--yes' }],
   ['init again with --overwrite', { flags: '--yes', of: 'offsite' }],
   ['init again with --overwrite', { flags: '--role host', answer: false }],
+  ['they are temporary', { flags: '--yes', shell: { ...shellOf('new'), AWS_SESSION_TOKEN: 'token' } }],
+  ['snapshot.env', { serviceVariables: shellOf('new') }],
+  ['and no other setting', { flags: '--overwrite --notify-url https://new.invalid', answer: false }],
+])('the saved key stays, and init says "%s": %j', async ([reason, scene]) => {
+  const { notes, file, ...plan } = await repeatInit(scene);
+  expect(plan).toMatchObject({
+    key: fileOf('old'),
+    replaced: expect.not.arrayContaining(['store-credentials-file']),
+    failure: undefined,
+  });
+  expect(notes).toContain(`${file} stay in use. The credentials from AWS_ACCESS_KEY_ID differ`);
+  expect(notes).toContain(reason);
+  expect(notes).not.toContain('secret-of');
+});
+
+test.for<[string, Scene]>([
+  ['not a complete access key', { shell: { AWS_ACCESS_KEY_ID: 'new' } }],
   ['cannot read backups (STORE_CREDENTIALS)', { shell: { ...shellOf('old'), AWS_SECRET_ACCESS_KEY: 'secret-of-o' } }],
   ['cannot read backups (STORE_DENIED)', { shell: shellOf('stranger') }],
   ['cannot write to backups', { shell: shellOf('reader') }],
@@ -129,15 +155,26 @@ test.for<[string, Scene]>([
   ['cannot read gone', { settings: { offsiteBucket: 's3://gone' } }],
   ['they are temporary', { shell: { ...shellOf('new'), AWS_SESSION_TOKEN: 'token' } }],
   ['another server', { shell: { ...shellOf('new'), AWS_ENDPOINT_URL: 'https://other.invalid' } }],
-  ['snapshot.env', { serviceVariables: shellOf('new') }],
   ['write it into', { isOwnFile: true }],
   ['write it into', { saved: { ...fileOf('old'), region: 'us-east-1' } }],
-])('the saved key stays, and init says "%s": %j', async ([reason, scene]) => {
-  const { notes, file, ...plan } = await repeatInit(scene);
-  expect(plan).toMatchObject({ key: fileOf('old'), replaced: [], failure: undefined });
-  expect(notes).toContain(`${file} stay in use. The credentials from AWS_ACCESS_KEY_ID differ`);
-  expect(notes).toContain(reason);
-  expect(notes).not.toContain('secret-of');
+])('--overwrite fails with "%s", and the saved key stays: %j', async ([reason, scene]) => {
+  const { failure, file, key } = await repeatInit(scene);
+  expect(key).toEqual(scene.saved ?? fileOf('old'));
+  expect(failure).toContain(`AWS_ACCESS_KEY_ID cannot replace those in ${file}`);
+  expect(failure).toContain(reason);
+  expect(failure).not.toContain('secret-of');
+});
+
+test('a key that both stores share is replaced for both, or for neither', async () => {
+  await using dir = tempDir();
+  writeFileSync(dir.file('new.json'), JSON.stringify(fileOf('new')));
+  const flags = `--overwrite --store-credentials-file ${dir.file('new.json')}`;
+  const failureOf = async (scene: Scene) => (await repeatInit({ hasSharedKey: true, ...scene })).failure;
+  expect((await repeatInit({ hasSharedKey: true })).replaced).toHaveLength(2);
+  expect(await failureOf({ flags, shell: {} })).toContain('The off-site store would keep using');
+  expect(await failureOf({ flags: `${flags} --offsite-credentials-file ${dir.file('new.json')}` })).toBeUndefined();
+  // A new store has its own key, and the old one is not being replaced.
+  expect(await failureOf({ flags: '--overwrite --bucket s3://backups/moved' })).toBeUndefined();
 });
 
 const NEW_WEBHOOK = '--overwrite --notify-url https://new.invalid';
@@ -146,7 +183,6 @@ const SAME_WEBHOOK = '--overwrite --notify-url https://old.invalid';
 test.for<Scene>([
   { flags: NEW_WEBHOOK },
   { flags: NEW_WEBHOOK, of: 'offsite' },
-  { flags: NEW_WEBHOOK, answer: false },
   { flags: `${NEW_WEBHOOK} --plan`, answer: true },
   { flags: NEW_WEBHOOK, saved: fileOf('withdrawn') },
   { flags: `${NEW_WEBHOOK} --bucket s3://backups` },
@@ -168,10 +204,10 @@ test.for<Scene>([
   { flags: '--overwrite --no-control-plane-files' },
   { flags: '--overwrite --identity-file /key.txt', settings: { identityFile: '/key.txt' } },
   { flags: '--overwrite --offsite-bucket s3://second', settings: { offsiteBucket: 's3://second' } },
-])('--overwrite for another setting keeps the saved key: %j', async (scene) => {
-  const { key, notes } = await repeatInit(scene);
+])('--overwrite with another setting fails, and keeps the saved key: %j', async (scene) => {
+  const { key, failure } = await repeatInit(scene);
   expect(key).toEqual(scene.saved ?? fileOf('old'));
-  expect(notes).toContain('run init again with --overwrite and no other setting');
+  expect(failure).toContain('run init again with --overwrite and no other setting');
 });
 
 test.for<Scene>([
@@ -262,6 +298,25 @@ test('OSS, Azure and Google get their new keys, too', async () => {
     saved: { private_key_id: 'old' },
     shell: { GOOGLE_APPLICATION_CREDENTIALS: dir.file('google.json') },
   });
+  const refused = await Promise.all([
+    repeatInit({
+      settings: { bucket: 'oss://backups', storeEndpoint: oss.endpoint, storeRegion: 'cn-hangzhou' },
+      saved: { accessKeyID: 'new', accessKeySecret: 'b' },
+      shell: { OSS_ACCESS_KEY_ID: 'unknown', OSS_ACCESS_KEY_SECRET: 'c' },
+    }),
+    repeatInit({
+      settings: { bucket: 'az://backups', storeEndpoint: azure.endpoint, storeAccount: 'account' },
+      saved: { storageAccount: 'account', storageKey: btoa('old') },
+      shell: { AZURE_STORAGE_KEY: btoa('new') },
+      isOwnFile: true,
+    }),
+    repeatInit({
+      settings: { bucket: 'gs://backups', storeEndpoint: gcs.endpoint },
+      saved: { private_key_id: 'old' },
+      shell: { GOOGLE_APPLICATION_CREDENTIALS: dir.file('missing.json') },
+    }),
+  ]);
+  for (const { failure } of refused) expect(failure).toContain('cannot replace those in');
   expect([ofOss.key, ofAzure.key, ofGoogle.key]).toEqual([
     { accessKeyID: 'new', accessKeySecret: 'b' },
     { storageKey: btoa('new') },

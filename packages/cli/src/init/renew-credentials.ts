@@ -2,10 +2,12 @@
  * When `init` runs again, the shell may have credentials that differ from the saved ones. The shell's credentials may be a rotated access
  * key, or just the user's personal credentials. They therefore replace the saved credentials only if the user confirms, and only if they
  * give the same read and write access to the store. --overwrite alone is not always a confirmation, because the user may have passed it to
- * change another setting (`findOtherSettings`). Without confirmation, `init` continues with the saved credentials, and prints the reason.
+ * change another setting (`findOtherSettings`). If the saved credentials stay, `init` prints the reason. With --overwrite it also
+ * fails, because the user may revoke the old access key after a success.
  */
 import { resolve } from 'node:path';
-import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
+import { processEnvironment } from '@etcd-ops/service-kit';
 import { shellLine, type LocalizedText } from '@etcd-ops/texts';
 import { flagName } from '../options/define-command.ts';
 import { ANY_VALUE, withoutLogin } from '../options/flag-words.ts';
@@ -17,29 +19,85 @@ import { findOtherSettings, findSettingsWithoutStore } from './requested-changes
 import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 import { credentialsPath, hasOtherCredentials, ownFileOf, sourceOf, takeCredentials } from './shell-credentials.ts';
 
-/** Compares a store's saved connection settings with those in the shell, and renews the credentials if allowed. A flag overrides both. */
+/** Why the shell's credentials are not saved. `isDeclined` means that the user has answered no to replacing the saved ones. */
+type Objection = LocalizedText & { isDeclined?: boolean };
+
+/**
+ * Compares a store's saved connection settings with those in the shell, and renews the credentials if allowed. A flag overrides both.
+ * @param isForOtherStore Whether the shell's credentials are meant for another store, and may or may not work for this one.
+ * @throws EtcdOpsError USAGE if the saved credentials would stay in spite of --overwrite.
+ */
 export async function renewCredentials(
   context: InitContext,
   of: StorePrefix,
   fromShell: StoreEnvironment,
+  isForOtherStore = false,
 ): Promise<void> {
   const { draft, given } = context;
   const isOtherServer = noteOtherSettings(context, of, fromShell);
-  const givenCredentials =
-    given[`${of}CredentialsFile`] ?? (of === 'store' ? (given.storeCredentialsDir ?? given.storeProfile) : undefined);
   const profile = of === 'store' ? draft.get('storeProfile') : undefined;
   const saved = credentialsPath(draft, of) ?? (profile && `profile ${profile}`);
   // There is nothing to renew if a flag gives credentials, if none are saved, or if the shell has the saved ones.
-  if (givenCredentials !== undefined || saved === undefined || !hasOtherCredentials(draft, of, fromShell)) return;
+  if (givenCredentials(given, of) !== undefined || saved === undefined) return;
+  const isRequested = !isForOtherStore && requestsReplacement(context, of, fromShell);
+  const { variable, path, keys } = fromShell;
+  if (isRequested && variable !== undefined && (path ?? keys ?? fromShell.profile) === undefined) {
+    const reason = { en: 'they are not a complete access key', zh: '它们不是完整的访问密钥' };
+    throw notReplaced(context, { of, fromShell, saved, reason });
+  }
+  if (!hasOtherCredentials(draft, of, fromShell)) return;
   // The user did not choose the default AWS profile explicitly, so it is considered only if the saved credentials may have come from it.
-  if (fromShell.variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
-  const reason = isOtherServer
+  if (variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
+  const reason: Objection | undefined = isOtherServer
     ? { en: 'they are meant for another server', zh: '它们属于另一台服务器' }
     : (findObjection(context, of, fromShell) ?? (await tryCredentials(context, of, fromShell)));
   if (reason === undefined) return takeCredentials(draft, of, fromShell);
+  if (isRequested && reason.isDeclined !== true) throw notReplaced(context, { of, fromShell, saved, reason });
   draft.notTaken.push({
     en: `The credentials in ${saved} stay in use. The credentials from ${sourceOf(fromShell)} differ, and are NOT saved: ${reason.en}.`,
     zh: `仍使用 ${saved} 中的凭证。${sourceOf(fromShell)} 的凭证与之不同，且未被保存：${reason.zh}。`,
+  });
+}
+
+/** Returns the value of the flag that gives a store's credentials, if there is one. */
+export function givenCredentials(given: InitContext['given'], of: StorePrefix): string | undefined {
+  return (
+    given[`${of}CredentialsFile`] ?? (of === 'store' ? (given.storeCredentialsDir ?? given.storeProfile) : undefined)
+  );
+}
+
+/** Returns whether the user may expect this run to replace the saved credentials with those of the shell. */
+function requestsReplacement(context: InitContext, of: StorePrefix, { variable, profile }: StoreEnvironment): boolean {
+  const { given, draft, environment, serviceVariables = {} } = context;
+  if (!given.overwrite) return false;
+  // The default AWS profile is present in every run, so it counts only in a run that is for nothing else.
+  if (variable === undefined) return draft.credentialSources.size === 0 && findOtherSettings(context, of).length === 0;
+  // The daemon reads a saved profile itself, with whichever key the profile has.
+  if (variable.endsWith('_PROFILE') && profile === draft.get('storeProfile')) return false;
+  // The user has not passed a variable that is only in the service's environment file.
+  return serviceVariables[variable] !== environment[variable] || variable in processEnvironment();
+}
+
+function notReplaced(
+  { draft }: InitContext,
+  {
+    of,
+    fromShell,
+    saved,
+    reason,
+  }: { of: StorePrefix; fromShell: StoreEnvironment; saved: string; reason: LocalizedText },
+): EtcdOpsError {
+  const key = ([`${of}CredentialsFile`, 'storeCredentialsDir', 'storeProfile'] as const).find((one) => draft.has(one))!;
+  const keepFlag = shellLine([`--${flagName(key)}`, draft.get(key)!]);
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: `The credentials from ${sourceOf(fromShell)} cannot replace those in ${saved}: ${reason.en}`,
+      zh: `${sourceOf(fromShell)} 的凭证无法替换 ${saved} 中的凭证：${reason.zh}`,
+    },
+    remedy: {
+      en: `Nothing was changed, so do not revoke the old access key. If you meant to keep it, add ${keepFlag}.`,
+      zh: `未做任何更改，因此请勿吊销旧的访问密钥。如果本就想保留它，请加上 ${keepFlag}。`,
+    },
   });
 }
 
@@ -61,7 +119,7 @@ export async function mayAddCredentials(context: InitContext, fromShell: StoreEn
     en: `This host has no saved credentials. Use the credentials from ${sourceOf(fromShell)} from now on?`,
     zh: `本机没有已保存的凭证。是否从现在起使用 ${sourceOf(fromShell)} 的凭证？`,
   };
-  if (otherSettings.length === 0 || (await isConfirmed(context, question))) return true;
+  if (otherSettings.length === 0 || (await askUnlessPlan(context, question)) === true) return true;
   const reason = needsOwnCall(otherSettings);
   draft.notTaken.push({
     en: `The credentials from ${sourceOf(fromShell)} are NOT saved: ${reason.en}.`,
@@ -135,7 +193,7 @@ async function tryCredentials(
   context: InitContext,
   of: StorePrefix,
   fromShell: StoreEnvironment,
-): Promise<LocalizedText | undefined> {
+): Promise<Objection | undefined> {
   const { draft, given, signal } = context;
   const { clusterName: cluster } = await draft.options();
   const savedStores = await storesUsing(draft, of);
@@ -144,8 +202,9 @@ async function tryCredentials(
     zh: `${sourceOf(fromShell)} 的凭证与已保存的不同。是否替换已保存的凭证？`,
   };
   const otherSettings = findOtherSettings(context, of);
-  const isWanted = (given.overwrite && otherSettings.length === 0) || (await isConfirmed(context, question));
-  if (!isWanted && otherSettings.length > 0) return needsOwnCall(otherSettings);
+  const answer = (given.overwrite && otherSettings.length === 0) || (await askUnlessPlan(context, question));
+  const isWanted = answer === true;
+  if (!isWanted && otherSettings.length > 0) return { ...needsOwnCall(otherSettings), isDeclined: answer === false };
   // If the saved credentials no longer work, `init` proposes the new ones in its plan, and the user confirms them like any change.
   if (!isWanted && !isEtcdOpsError(await findBackups(savedStores[0]!, cluster))) return rerunWith('--overwrite');
   const trialDraft = draft.copy();
@@ -163,8 +222,9 @@ async function tryCredentials(
   return undefined;
 }
 
-async function isConfirmed({ given, ask }: InitContext, question: LocalizedText): Promise<boolean> {
-  return !given.plan && (await ask.yesOrNo(question, false)) === true;
+/** Returns undefined if the question cannot be asked. */
+async function askUnlessPlan({ given, ask }: InitContext, question: LocalizedText): Promise<boolean | undefined> {
+  return given.plan ? undefined : await ask.yesOrNo(question, false);
 }
 
 /** Returns the stores that use these credentials. An off-site copy without its own credentials may use those of the primary store. */
