@@ -180,7 +180,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder(
         'packages/core/src/disk',
-        'disk-reserve space-guard cache-folders pod-limits pod-jobs require-memory',
+        'abandoned-scratch disk-reserve space-guard cache-folders pod-limits pod-jobs require-memory',
       ),
       'packages/core/src/storage/local/local-space.ts',
       ...inFolder(
@@ -189,7 +189,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ),
     ],
     tests: [
-      'packages/core/src/**/{disk-reserve,space-guard,pod-limits}.test.ts',
+      'packages/core/src/**/{abandoned-scratch,disk-reserve,space-guard,pod-limits}.test.ts',
       'packages/core/src/disk/cache-folders.test.ts',
       'packages/health/src/host-disk.test.ts',
       'packages/cli/src/share-disk.test.ts',
@@ -233,6 +233,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   defragmenting: {
     files: [
       ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-space defragment-member defrag-and-disarm'),
+      ...inFolder('packages/actions/src/defrag', 'etcd-faults scheduled-risk'),
       ...inFolder('packages/etcd-client/src', 'member-disk member-folders local-member'),
       ...inFolder('packages/core/src/disk', 'etcd-disk etcd-locks mounts'),
       ...inFolder('services/maintainer/src', 'defrag-window running-full'),
@@ -268,7 +269,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'services/mirror/src',
         'revision-writer plan-transaction applied-changes source-revision watched-revisions',
         'claim-range foreign-writes range-guard state-copier repository-follower',
-        'skipped-changes restored-target follow-events',
+        'saved-keys skipped-changes restored-target follow-events',
       ),
       ...inFolder('packages/etcd-client/src/mirror-records', 'key-mapping compare-sides'),
       ...inFolder('packages/actions/src/mirror', 'await-promotion compare-mirror promote-mirror'),

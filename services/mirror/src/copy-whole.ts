@@ -42,11 +42,13 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, f
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.requests).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
-  const written = await copier.copy(state, base);
+  // An interrupted copy without a base may have been a repair.
+  const isRepair = need.isDue || (target.checkpoint?.copying === true && base === undefined);
+  const written = await copier.copy(state, base, isRepair);
   need.isDue = false;
   noteReached(target, metrics);
   logger.info('mirror-equal', { timeline, revision, written });
-  if (mayHaveSkipped(skips, revision)) {
+  if (!isRepair && mayHaveSkipped(skips, revision)) {
     logger.warn('mirror-skips-undone', { timeline, revision });
   }
   // Checks whether other clients wrote to the range during the copy.

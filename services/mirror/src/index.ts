@@ -9,7 +9,8 @@
 // Each iteration of the loop in mirror.ts reads this state, and takes one of these steps:
 // 1. claim-range.ts rejects a target range that already has data, or that could be the source itself.
 // 2. state-copier.ts writes the differences between the target and a state of the source, if changes cannot be replayed or a repair is due.
-//    It stops before any revision that must still be skipped. The log event `mirror-compared` gives the reason for the copy.
+//    It stops before any revision that must still be skipped, and a repair keeps the keys that were skipped (saved-keys.ts).
+//    The log event `mirror-compared` gives the reason for the copy.
 // 3. repository-follower.ts replays deltas, and live-follower.ts replays the event stream or a watch.
 // 4. Both followers pass revisions to revision-writer.ts, and plan-transaction.ts merges or splits them into transactions.
 //

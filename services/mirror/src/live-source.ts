@@ -11,6 +11,7 @@ import {
   type Checkpoint,
   FOREGROUND_SHARE,
   type KeyMapping,
+  type KeyPast,
   paced,
   type SourceState,
   watchedRange,
@@ -72,6 +73,7 @@ export class LiveSource implements ChangeFeed {
       open: async (signal) => ({
         range: () => this.#scanRange(revision, signal),
         get: async (key) => (await this.#client.read([Buffer.from(key)]))[0],
+        keyAt: (key, at) => this.#keyAt(key, at),
         leaseTtlSeconds: (lease) => this.leaseTtlSeconds(lease),
         [Symbol.asyncDispose]: () => Promise.resolve(),
       }),
@@ -83,6 +85,16 @@ export class LiveSource implements ChangeFeed {
     // Any read returns the cluster id and the revision in its header, so the key does not matter.
     const { clusterId, revision } = await this.#client.readTogether([watchedRange(prefix).key]);
     return { clusterId: clusterId.toString(16), revision };
+  }
+
+  async #keyAt(key: Uint8Array, revision: number): Promise<KeyPast> {
+    try {
+      const [found] = await this.#client.read([Buffer.from(key)], revision);
+      return found?.modRevision ?? 'absent';
+    } catch (error) {
+      if (isEtcdOpsError(error, 'ETCD_COMPACTED')) return 'unknown';
+      throw error;
+    }
   }
 
   async *#scanRange(revision: number, signal: AbortSignal): AsyncGenerator<FoundKey, void, undefined> {

@@ -176,6 +176,22 @@ test.for<[string, { arriving?: number[]; head?: number; recordedHead?: number; u
   else expect(await planning).toMatchObject({ goal: { promoteAt, promoteTimeline: 1 } });
 });
 
+test('a repair with --replace drops the skips that the mirror has passed, and no others', async () => {
+  const { writeRequests: request, requests, pair } = await stoppedMirror();
+  const passed = [
+    { revision: 3, timeline: 1 },
+    { deletionsBelow: 'app/', beforeMs: BEGAN_MS, upTo: { timeline: 1, revision: 3 } },
+  ];
+  const pending = [
+    { revision: 4, timeline: 1 },
+    { revision: 2, timeline: 2 },
+    { deletionsBelow: 'app/', beforeMs: BEGAN_MS },
+  ];
+  await pair.writeRequests({ skips: [...passed, ...pending] });
+  await request({ kind: 'repair', replace: true });
+  expect(await requests()).toMatchObject({ skips: pending, repair: expect.any(String) });
+});
+
 test('a request changes only its own part of the stored requests, and only --replace takes back a promoted target', async () => {
   const { writeRequests: request, requests, pair, put } = await stoppedMirror();
   const after = async (given: MirrorRequest, code?: string): Promise<string> => {

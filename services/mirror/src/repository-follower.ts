@@ -163,7 +163,7 @@ export class RepositoryFollower {
 
   /**
    * Returns a source state whose differences from the target show which changes the mirror has skipped at the user's request. Returns
-   * undefined for a repair, and for a rollback to an earlier state, because both make the target exactly equal to the source.
+   * undefined for a repair, whose target has other differences too, and for a rollback, which makes the target exactly equal to the source.
    */
   async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, requests } = this.#target;

@@ -13,7 +13,13 @@ import {
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
-import type { KeyMapping, MirrorTarget, SourceState } from '@etcd-ops/etcd-client/mirror-records';
+import type {
+  KeyMapping,
+  MirrorTarget,
+  KeyPast,
+  ReadableState,
+  SourceState,
+} from '@etcd-ops/etcd-client/mirror-records';
 import { RevisionReader, type SourceRevision } from './source-revision.ts';
 import { noteTtls } from './source-ttls.ts';
 
@@ -73,7 +79,17 @@ export class RepositorySource {
   stateOf(point: SourcePoint): SourceState {
     const { clusterId, plan } = point;
     const { timeline, revision, latestObservedMs: observedMs } = plan;
-    return { clusterId, timeline, revision, observedMs, open: (signal) => this.open(point, signal) };
+    const open = async (signal: AbortSignal): Promise<ReadableState> => {
+      const moment = await this.open(point, signal);
+      return {
+        range: (range) => moment.range(range),
+        get: (key) => moment.get(key),
+        keyAt: (key, at) => keyAt(moment, key, at),
+        leaseTtlSeconds: (lease) => moment.leaseTtlSeconds(lease),
+        [Symbol.asyncDispose]: () => moment[Symbol.asyncDispose](),
+      };
+    };
+    return { clusterId, timeline, revision, observedMs, open };
   }
 
   /** Opens a backed-up state of the source for reading. The caller closes it. */
@@ -135,4 +151,13 @@ export class RepositorySource {
       });
     }
   }
+}
+
+async function keyAt(moment: Moment, key: Uint8Array, revision: number): Promise<KeyPast> {
+  for await (const version of moment.versions(key)) {
+    if (version.revision <= revision) return version.put === undefined ? 'absent' : version.revision;
+  }
+  const { compactRevision } = moment.facts;
+  if (compactRevision <= 1) return 'never';
+  return revision >= compactRevision ? 'absent' : 'unknown';
 }

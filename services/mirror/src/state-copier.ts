@@ -17,6 +17,7 @@ import { writeDifferences } from './copy-state.ts';
 import type { MirrorLeases } from './mirror-leases.ts';
 import { LIMITS_DEFAULT, type TransactionLimits } from './plan-transaction.ts';
 import { selfMirrorError, refuseSource, unlessDenied } from './refuse-source.ts';
+import { withoutSavedKeys } from './saved-keys.ts';
 import { SkippedChanges } from './skipped-changes.ts';
 
 /** Another process changed the mirror's checkpoint or its stored requests. Both must be read again. */
@@ -69,8 +70,9 @@ export class StateCopier {
    * target has a mix of old and new keys. Returns the number of keys written.
    * @param base The state of the source at the checkpoint. If it is given, the copy leaves out the changes that were skipped up to that
    * state.
+   * @param isRepair A repair has no `base`, because the target also differs by mistake. It finds the skipped keys in the source's history.
    */
-  async copy(state: SourceState, base?: SourceState): Promise<number> {
+  async copy(state: SourceState, base?: SourceState, isRepair = false): Promise<number> {
     const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
     const { clusterId, timeline, revision, observedMs } = state;
     this.#refuseOtherCluster(state);
@@ -83,7 +85,7 @@ export class StateCopier {
       revision,
       ...(observedMs === undefined ? {} : { observedMs }),
     };
-    const { repair: requestedRepair } = target.requests;
+    const { repair: requestedRepair, skips = [] } = target.requests;
     const previous = target.checkpoint;
     const skipped = base && (await this.#skippedUpTo(base));
     await using readable = await state.open(signal);
@@ -101,7 +103,11 @@ export class StateCopier {
     else if (isAtOtherState) await this.#renewTtls(readable);
     await leases.forgetExpired();
     const isSameLease = (sourceLease: bigint, targetLease: bigint): boolean => leases.isSame(sourceLease, targetLease);
-    const differences = comparePages({ moment: readable, keys, mapping, isSameLease, signal });
+    const all = comparePages({ moment: readable, keys, mapping, isSameLease, signal });
+    const differences =
+      isRepair && previous !== undefined
+        ? withoutSavedKeys(all, { state, readable, checkpoint: previous, skips, mapping })
+        : all;
     // The pace slows the copy down while other clients write to the target.
     const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
     const written = await writeDifferences(skipped?.without(differences) ?? differences, {

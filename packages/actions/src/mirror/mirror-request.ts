@@ -14,8 +14,8 @@ export type MirrorRequest =
    * those clients have written since the promotion is lost.
    */
   | { kind: 'resume'; replace?: boolean | undefined }
-  /** Compares all mirrored keys, and rewrites those that differ. */
-  | { kind: 'repair' }
+  /** Compares all mirrored keys, and rewrites those that differ. Only with `replace` does it also apply the skipped changes. */
+  | { kind: 'repair'; replace?: boolean | undefined }
   | { kind: 'skip'; revisions: NamedRevision[] }
   /** Skips the deletions below `prefix`, which is a key prefix in the source, in the format of `keyText`. */
   | { kind: 'skip-deletions'; prefix: string }

@@ -62,7 +62,7 @@ function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: C
 }
 
 /** Returns whether the mirror has not reached this revision yet. */
-function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }: Checkpoint): boolean {
+export function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }: Checkpoint): boolean {
   const { timeline = source.timeline } = skip;
   return timeline === source.timeline ? skip.revision > revision : timeline > source.timeline;
 }

@@ -22,6 +22,7 @@ import { refuseStrayFlags } from './refuse-stray-flags.ts';
 import { forgetMirror } from './report-mirror.ts';
 import { runMirror } from './run-mirror.ts';
 import { emitComparison, emitMirror } from './show-mirror.ts';
+import { currentCall } from '../options/call.ts';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
 
 /**
@@ -35,7 +36,10 @@ export async function runMirrorCommand(
   words: readonly string[],
 ): Promise<void> {
   refuseStrayFlags(options, action);
-  const request = readMirrorRequest(options, action, words);
+  // A --replace in a file or in the environment is meant for the running mirror, and is no request to give up the skipped keys.
+  const replace =
+    options.replace && (action !== 'compare' || currentCall()?.settings.get('replace')?.source === 'flag');
+  const request = readMirrorRequest({ ...options, replace }, action, words);
   if (action === 'run') return await runMirror(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -82,6 +86,6 @@ function targetDiffersError(count: number): EtcdOpsError {
     message: `The target differs from the source in ${formatNumberOf(count, 'key')}`,
     facts: { ofMirror: 'differs', count },
     remedy:
-      'Run `etcd-ops mirror compare --repair` to copy these keys again. The repair also applies any changes that you skipped with `mirror skip`.',
+      'Run `etcd-ops mirror compare --repair` to copy these keys again. It keeps the keys that `mirror skip` has saved, unless you add --replace.',
   });
 }

@@ -31,8 +31,8 @@ export const mirrorCommandFlags = {
     zh: '仅用于 `mirror skip`：跳过此前缀下截至目前的删除',
   }),
   repair: boolean({
-    en: 'only for `mirror compare`: make the mirror rewrite the keys that differ in the target',
-    zh: '仅用于 `mirror compare`：让镜像重写不一致的 key',
+    en: 'only for `mirror compare`: make the mirror rewrite the keys that differ in the target; only with --replace does this apply skipped changes',
+    zh: '仅用于 `mirror compare`：让镜像重写不一致的 key；只有加上 --replace 才会应用已跳过的变更',
   }),
   wait: duration({
     default: '5m',

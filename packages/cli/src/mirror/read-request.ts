@@ -49,7 +49,7 @@ export function readMirrorRequest(
   }
   if (action === 'pause') return { kind: 'pause' };
   if (action === 'resume') return { kind: 'resume', replace: flags.replace };
-  return flags.repair ? { kind: 'repair' } : undefined;
+  return flags.repair ? { kind: 'repair', replace: flags.replace } : undefined;
 }
 
 /**

@@ -18,5 +18,5 @@ export { FOREGROUND_SHARE, BACKGROUND_SHARE, paced, type Pace } from './paced-pa
 export { hasReachedEnd, endNotStored, endsOnLaterTimeline, mustUndoPart, promotionState } from './promotion.ts';
 export { readSignsOfLife, signOfLifePrefix, type SignOfLife } from './sign-of-life.ts';
 export { skipsOn, atTarget, mayHaveKept, mayHaveSkipped, lacksHead, liesAhead } from './skips.ts';
-export type { SourceState, ReadableState } from './source-state.ts';
+export type { KeyPast, SourceState, ReadableState } from './source-state.ts';
 export { MirrorTarget, type NewCheckpoint, tooLarge } from './target.ts';

@@ -38,7 +38,7 @@ export const MIRROR_EVENTS = {
   'mirror-skips-undone': [
     'warn',
     'The mirror wrote the difference of two states, which includes skipped changes',
-    'The target cluster has received changes that the mirror had skipped earlier. This happens when the whole key range is repaired, or when the backups do not contain the revision that the mirror had reached. To remove those changes from the target, undo them in the source cluster.',
+    'The target cluster has received changes that the mirror had skipped earlier. This happens when the source and its backups no longer contain the revision that the mirror had reached. To remove those changes from the target, undo them in the source cluster.',
   ],
   'mirror-leases-lost': [
     'warn',

@@ -99,7 +99,8 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
   differs: {
     what: ({ count }) => `目标有 ${count} 个 key 与源不一致`,
     why: '其他客户端写入过这些 key，或相应的变更已被跳过。',
-    remedy: '`etcd-ops mirror compare --repair` 使镜像重新写入它们；已跳过的变更也会随之写入。',
+    remedy:
+      '`etcd-ops mirror compare --repair` 使镜像重新写入它们；除非加上 --replace，否则会保留 `mirror skip` 保住的 key。',
   },
   'position-compacted': {
     what: ({ position }) => `源已压缩目标所在的 revision ${position}`,

@@ -1,0 +1,109 @@
+import { systemClock } from '@etcd-ops/core';
+import type { Skip } from '@etcd-ops/etcd-client/mirror-records';
+import { expect, test } from 'vitest';
+import { follow, Pair, type Change } from './testing/mirror-pair.ts';
+import { asRevisions, modelBackups } from './testing/model-backups.ts';
+
+const put = (key: string, value?: string): Change => ({ key: `app/${key}`, value, lease: 0n });
+const HISTORY = asRevisions([
+  ['saved/a', 'saved/b', 'edited', 'plain', 'gone'].map((key) => put(key, 'old')),
+  [put('saved/a'), put('edited', 'bad'), put('added', 'bad')],
+  [put('saved/b')],
+  [put('gone')],
+]);
+const LAST = HISTORY.length + 1;
+const BY_REVISION: Skip[] = [4, 3].map((revision) => ({ revision, timeline: 1 }));
+const BY_PREFIX: Skip[] = [{ deletionsBelow: 'app/saved/', beforeMs: 0, upTo: { timeline: 1, revision: 4 } }];
+const SAVED = 'plain=old saved/a=old saved/b=old';
+
+/** Returns two clusters, whose target may differ from the source. */
+function looseCopy() {
+  const pair = new Pair({ prefix: 'app/', toPrefix: 'copy/', leases: 'none', operationsMax: 128, slowness: 0 });
+  for (const key of ['saved/a', 'saved/b', 'saved/junk', 'edited', 'added', 'plain', 'gone', 'junk']) {
+    pair.foreign.add(`copy/${key}`);
+  }
+  return {
+    pair,
+    damage: (...keys: string[]) =>
+      pair.target.write(...keys.map((key) => ({ key: `copy/${key}`, value: 'junk', lease: 0n }))),
+    contents: () =>
+      pair.target
+        .pairs()
+        .flatMap(({ key, value }) =>
+          key.toString().startsWith('copy/') ? `${key.toString().slice(5)}=${value.toString()}` : [],
+        )
+        .join(' '),
+  };
+}
+
+test.for([
+  { skips: BY_REVISION, isCompacted: false, expected: `edited=old ${SAVED}` },
+  { skips: BY_PREFIX, isCompacted: false, expected: `added=bad edited=bad ${SAVED}` },
+  { skips: BY_REVISION, isCompacted: true, expected: `edited=old junk=junk ${SAVED} saved/junk=junk` },
+  { skips: BY_PREFIX, isCompacted: true, expected: `added=bad edited=bad ${SAVED} saved/junk=junk` },
+])(
+  'a repair from backups keeps what was skipped, and what may have been: %j',
+  async ({ skips, isCompacted, expected }) => {
+    await using backups = modelBackups();
+    const { pair, damage, contents } = looseCopy();
+    const run = async (): Promise<void> => {
+      using mirror = pair.mirror({ ...backups.options, clock: systemClock, signal: new AbortController().signal });
+      await mirror.bringTo({ kind: 'latest' });
+    };
+    for (const changes of HISTORY) pair.write(changes);
+    const { addFull, addDelta } = backups.of(HISTORY);
+    await addFull(1);
+    await addDelta(2, 2);
+    await run();
+    await pair.writeRequests({ skips });
+    await addDelta(3);
+    await run();
+    if (isCompacted) await addFull(LAST);
+    damage('plain', 'gone', 'junk', 'saved/junk');
+    await pair.writeRequests({ skips, repair: 'once' });
+    await run();
+    expect(contents()).toBe(expected);
+  },
+);
+
+test.for([
+  { skips: BY_REVISION, isCompacted: false, expected: `edited=old ${SAVED}` },
+  { skips: BY_PREFIX, isCompacted: false, expected: `added=bad edited=bad ${SAVED}` },
+  { skips: BY_REVISION, isCompacted: true, expected: `edited=old junk=junk ${SAVED}` },
+])('so does a repair from the running source: %j', async ({ skips, isCompacted, expected }) => {
+  const { pair, damage, contents } = looseCopy();
+  const runUntil = async (isDone: () => boolean): Promise<void> => {
+    const run = follow(pair);
+    await run.until(() => pair.revision === pair.source.revision && isDone());
+    run.stop();
+    await run.until();
+    await run.ended;
+  };
+  pair.write(HISTORY[0]!);
+  await runUntil(() => true);
+  await pair.writeRequests({ skips });
+  for (const changes of HISTORY.slice(1, -1)) pair.write(changes);
+  await runUntil(() => true);
+  if (isCompacted) pair.source.compactRevision = pair.source.revision;
+  // The mirror learns of this deletion only from the repair.
+  pair.write(HISTORY.at(-1)!);
+  damage('plain', 'junk');
+  await pair.writeRequests({ skips, repair: 'once' });
+  await runUntil(() => contents().includes('plain=old'));
+  expect(contents()).toBe(expected);
+});
+
+test('a repair that comes before the skipped revisions keeps their keys too', async () => {
+  const { pair, contents } = looseCopy();
+  pair.write(HISTORY[0]!);
+  const run = follow(pair);
+  await run.until(() => pair.revision === 2);
+  await pair.writeRequests({ paused: true });
+  await run.clock.advance(10_000);
+  for (const changes of HISTORY.slice(1)) pair.write(changes);
+  await pair.writeRequests({ skips: BY_REVISION, repair: 'once' });
+  await run.until(() => pair.revision === LAST);
+  run.stop();
+  await run.until();
+  expect(contents()).toBe(`edited=old ${SAVED}`);
+});
