@@ -126,6 +126,8 @@ describe('the state directory of version 0.11', () => {
     writeFiles(host.former, FILES);
     expect(await homeless.claim()).toBe(host.former);
     expect(await readReason(host.former)).toContain('ENOTDIR');
+    await host.wroteOn('an-earlier-container');
+    expect(await homeless.claim({ role: 'once' })).toBe(host.former);
   });
 
   test('is not moved to a home directory that a restart empties, or to a small disk', async ({ skip }) => {
@@ -172,6 +174,8 @@ describe('the state directory of version 0.11', () => {
     chownSync(host.former, 1234, 1234);
     expect(await host.claim({ role: 'once' })).toBe(host.target);
     expect(readFiles(host.former)).toEqual(FILES);
+    await new UnflushedMark(host.former, 'prod').set();
+    expect(await host.claim()).toBe(host.former);
   });
 
   test.for(['upgrade', 'interrupted move'])('is required if its share is not mounted after an %s', async (event) => {

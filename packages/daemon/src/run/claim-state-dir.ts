@@ -70,9 +70,9 @@ const REASONS = {
     en: 'the home directory is not on a volume, and would be lost with the container',
     zh: '主目录不在卷上，会随容器一起丢失',
   },
-  otherHost: {
-    en: 'it has changes that were captured under another host name',
-    zh: '其中有以另一个主机名捕获的变更',
+  notOwn: {
+    en: 'it has changes that were captured under another host name or user',
+    zh: '其中有以其他主机名或用户捕获的变更',
   },
   space: { en: 'the new disk has too little free space', zh: '新磁盘的剩余空间不足' },
   taken: {
@@ -135,7 +135,13 @@ async function takeOver(
 ): Promise<string | undefined> {
   const { clusters, role, logger } = claim;
   const keep = async (reason: LocalizedText): Promise<string> => await keepFormer(source, target, reason, claim);
-  if (!existsSync(source) || isOfOtherStore(source, clusters) || (await isOfOtherUser(source))) return undefined;
+  // A container may get a new host name or user ID at each start. Its daemon must still upload the backlog.
+  const keepForBacklog = async (): Promise<string | undefined> => {
+    const isFirstStart = role === 'daemon' && !existsSync(privateStorePath(target));
+    return isFirstStart && (await isAbandoned(source, clusters)) ? await keep(REASONS.notOwn) : undefined;
+  };
+  if (!existsSync(source) || isOfOtherStore(source, clusters)) return undefined;
+  if (await isOfOtherUser(source)) return await keepForBacklog();
   if (areOfDifferentServers(source, target)) return await keep(REASONS.taken);
   if ((await readConnectionFile(target)) !== undefined) return undefined;
   // A standby holds no lock, so its record is checked.
@@ -144,12 +150,7 @@ async function takeOver(
   if (!isTargetChosen && (await isEphemeral(nearestExisting(target))) && !(await isEphemeral(source))) {
     return await keep(REASONS.ephemeral);
   }
-  if (isOfOtherHost(source)) {
-    // A container gets a new host name at each start. Its daemon must still upload the backlog, and the next start moves the directory.
-    const isNeeded =
-      role === 'daemon' && !existsSync(privateStorePath(target)) && (await isAbandoned(source, clusters));
-    return isNeeded ? await keep(REASONS.otherHost) : undefined;
-  }
+  if (isOfOtherHost(source)) return await keepForBacklog();
   // A symbolic link on a share could point to any directory of this host, which the move would delete.
   const base = source.slice(0, source.lastIndexOf(`${sep}.etcd-ops${sep}`)) || sep;
   if (followLinks(source) !== join(followLinks(base), relative(base, source))) return await keep(REASONS.linked);
@@ -188,7 +189,7 @@ async function useTarget(source: string, target: string, claim: Claim, environme
   } catch (cause) {
     if (claim.given !== undefined) return target;
     const reason = describeError(cause);
-    if (await mayUseWorkingDirectory(claim)) {
+    if (await mayUseFormer(claim)) {
       return await keepFormer(claim.former, target, { en: reason, zh: reason }, claim);
     }
     throw unwritableError(target, cause);
@@ -229,10 +230,11 @@ function hasWrittenTo(stateDir: string, clusters: readonly ClusterSpec[]): boole
   return clusters.some((spec) => existsSync(new FenceFiles(stateDir, spec).statePath));
 }
 
-/** Returns whether another host's directory may have a backlog, and no daemon is running in it. */
+/** Returns whether the directory of another host or user may have a backlog, and no daemon is running in it. */
 async function isAbandoned(stateDir: string, clusters: readonly ClusterSpec[]): Promise<boolean> {
   if (clusters.every(({ name }) => new UnflushedMark(stateDir, name).read() === undefined)) return false;
   try {
+    await access(stateDir, constants.W_OK);
     // Locks are reliable within one kernel. Between machines, only the lease in the repository shows a running daemon.
     if (readDaemonRecord(stateDir)?.isOfThisBoot === true) {
       await (await lockIdleStateDir(stateDir)).release();
@@ -263,16 +265,21 @@ async function hasSpace(source: string, target: string, clusters: readonly Clust
 }
 
 /**
- * Returns whether a job without a writable home directory may go on below its working directory, which may be new at each run. That is
- * allowed only if it backs up to a bucket that has backups already.
+ * Returns whether backups may go on in the former directory, because the home directory is not writable. A missing one is created only for
+ * a bucket that has backups already, since a job may get a new working directory at each run.
  */
-async function mayUseWorkingDirectory({ former, clusters }: Claim): Promise<boolean> {
-  if (existsSync(former) || clusters.some(({ store }) => store.provider === 'Local')) return false;
-  if ((await Promise.all(clusters.map(readDatabaseBytes))).every((bytes) => bytes === 0)) return false;
-  return await makeDirectories(former, 0o700).then(
-    () => true,
-    () => false,
-  );
+async function mayUseFormer({ former, clusters }: Claim): Promise<boolean> {
+  try {
+    if (!existsSync(former)) {
+      if (clusters.some(({ store }) => store.provider === 'Local')) return false;
+      if ((await Promise.all(clusters.map(readDatabaseBytes))).every((bytes) => bytes === 0)) return false;
+      await makeDirectories(former, 0o700);
+    }
+    await access(former, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Returns the size of the newest full snapshot, or 0 if there is none or the store is unreachable. */
