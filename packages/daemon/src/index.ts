@@ -39,7 +39,7 @@ export { claimStateDir, claimStateDirOf } from './run/claim-state-dir.ts';
 export { deleteStoredBacklogs } from './backlog/delete-stored-backlogs.ts';
 export { findStateDir } from './run/find-state-dir.ts';
 export { formerStateDir, isInStore, stateDirName, userStateRoot } from './run/state-directory.ts';
-export { readStateProblems } from './run/state-problems.ts';
+export { KEPT_NOTE, readStateProblems } from './run/state-problems.ts';
 export { readSetAsideProblems } from './run/set-aside.ts';
 export { hasSetAside } from './run/set-aside-paths.ts';
 export { UnflushedMark } from './run/unflushed-mark.ts';
