@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StoreSpec } from '@etcd-ops/core';
-import { isInStore, formerStateDir } from '@etcd-ops/daemon';
+import { formerStateDir, isInStore, KEPT_NOTE } from '@etcd-ops/daemon';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 /**
