@@ -24,6 +24,7 @@ export { checkEtcd } from './run/check-etcd.ts';
 export { faultsOf, readSpecOrFaults } from './run/spec-faults.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { warnOfV2Keys } from './run/v2-keys.ts';
+export { refuseMistakenFolder, refuseMistakenFolders } from './fleet/refuse-mistaken-folders.ts';
 export { warnOfLocalStores } from './run/warn-of-local-stores.ts';
 export { warnOfPlainText } from './run/warn-of-plain-text.ts';
 

@@ -18,6 +18,7 @@ import { completeCall, readCommandLine, type CommandLine } from '../command-line
 import { usesOfCall, type Call } from '../options/call.ts';
 import type { Command } from '../options/define-command.ts';
 import { defaultConfigPaths } from '../settings/service-folders.ts';
+import { refuseMistakenBucket } from './mistaken-bucket.ts';
 
 /** @throws UsageError for an invalid setting; EtcdOpsError if a workstation would add an unencrypted backup to encrypted backups. */
 export async function readCall(
@@ -33,6 +34,8 @@ export async function readCall(
   followRecordOfHost(call, host);
   followNetworkOfService(call, host);
 
+  const isNamed = call.settings.has('clusterName') || usesOfCall(call).repository === 'creates';
+  await refuseMistakenBucket(call, isNamed ? call.options.clusterName : undefined);
   const isSshIgnored = await ignoresSavedHosts(call, host);
   const offsite = await loadOffsiteCopy(call);
   const likeDaemon = await encryptsLikeDaemon(call);

@@ -1,6 +1,7 @@
 import type { Target, TargetHost } from '../choose-cluster/resolve-target.ts';
 import { usesOfCall, type Call } from '../options/call.ts';
 import type { RunnableCommand } from '../options/define-command.ts';
+import { refuseMistakenBucket } from './mistaken-bucket.ts';
 
 /** A command with one of these flags may write large files. */
 const DISK_FLAGS = ['bucket', 'tempDir', 'stateDir'];
@@ -11,6 +12,7 @@ const DISK_FLAGS = ['bucket', 'tempDir', 'stateDir'];
  */
 export async function runCall(command: RunnableCommand, call: Call, host: TargetHost): Promise<number | void> {
   await using target = await findTarget(call, host);
+  await refuseMistakenBucket(call, target.options.clusterName);
   const exitCode = await runOnTarget(command, call, target).catch(async (error: unknown) => {
     const { explainFailure } = await import('../explain/explain-failure.ts');
     throw await explainFailure(error, { ...call, target: target.options }, host);

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { DestinationSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type CopyReceipt } from '@etcd-ops/core';
+import { refuseMistakenFolder } from '@etcd-ops/daemon';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
@@ -56,6 +57,7 @@ export async function planInit(context: InitContext, installed: PackagedService 
   removeReceivers(context);
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
+  if (reached.mistaken !== undefined) refuseMistakenFolder(reached.mistaken, chosen.name);
   if (chosen.etcd !== undefined) await requireNatsServer(context, installed !== undefined);
   draft.set('clusterName', chosen.name);
   await adoptSse(context, reached, chosen.stored?.spec?.store);

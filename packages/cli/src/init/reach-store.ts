@@ -9,6 +9,7 @@ import {
   type StoreEnvironment,
   type StoreSpec,
 } from '@etcd-ops/core';
+import { refuseMistakenFolder } from '@etcd-ops/daemon';
 import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
@@ -24,7 +25,11 @@ export interface ReachedStore {
   clusters: StoredConfiguration[];
   /** The "access denied" error, if access to all of the bucket's folders is denied. It is then unknown whether there are backups. */
   denial?: EtcdOpsError | undefined;
+  /** Set if the store is a local folder, although the user probably meant a remote store. */
+  mistaken?: { folder: string; mistakenFor: string } | undefined;
 }
+
+type MistakenOption = { storeMistakenFor?: string };
 
 const BUCKET_QUESTION = {
   en: 'Where should the backups be stored? Enter s3://bucket, oss://, az://, gs:// or a directory.',
@@ -42,18 +47,26 @@ const STORES = { store: { en: 'the store', zh: '存储' }, offsite: { en: 'the o
  * variables or from prompts. They are saved in the draft of the configuration file, because the daemon will not have those variables.
  */
 export async function reachStore(context: InitContext): Promise<ReachedStore> {
-  const { draft, ask } = context;
+  const { draft, ask, given } = context;
+  // The draft gets the folder's absolute path, which no longer shows the mistake.
+  let mistakenFor = (given as MistakenOption).storeMistakenFor;
   if (!draft.has('bucket')) {
     draft.setDefault('bucket', await ask.text(BUCKET_QUESTION));
     if (!draft.has('bucket')) {
       throw missingAnswer({ en: 'No location for the backups is specified', zh: '尚未指定备份位置' }, '--bucket');
     }
-    draft.set('bucket', bucketUrl(await draft.options()));
+    const answered = await draft.options();
+    mistakenFor = (answered as MistakenOption).storeMistakenFor;
+    draft.set('bucket', bucketUrl(answered));
   }
   const { storageProvider: provider, storeProfile } = await draft.options();
   if (provider === 'Local') {
     refuseServerFlags(context);
-    return await listClusters(context);
+    const reached = await listClusters(context);
+    mistakenFor ??= ((await draft.options()) as MistakenOption).storeMistakenFor;
+    const mistaken = mistakenFor === undefined ? undefined : { folder: reached.storeSpec.bucket, mistakenFor };
+    if (mistaken !== undefined) refuseMistakenFolder(mistaken, undefined);
+    return { ...reached, mistaken };
   }
 
   const fromShell = await readStoreEnvironment(provider, context.environment, storeProfile);

@@ -18,6 +18,7 @@ import {
   readFleetFile,
   registerDaemon,
   stateDirsOfFile,
+  refuseMistakenFolders,
   runUntilSignal,
   warnOfLocalStores,
   warnOfPlainText,
@@ -33,6 +34,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   const fleet = await readFleetFile(options.config, options);
   const { settings, clusters } = fleet;
   if (options.check) {
+    for (const cluster of clusters) refuseMistakenFolders(cluster);
     await reportCheck(fleet);
     // These two calls only validate: they throw if a setting or a private key is unusable.
     await readStartSettings(options, fleet);

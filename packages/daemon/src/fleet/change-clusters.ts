@@ -15,6 +15,7 @@ import { StoreInspector } from './apply/inspect-stores.ts';
 import { reserveFleet } from './apply/reconcile-fleet.ts';
 import { requireNatsCapacity, requireNoLoss } from './apply/refusals.ts';
 import { planWithinCapacity } from './apply/reserve-streams.ts';
+import { refuseMistakenFolders } from './refuse-mistaken-folders.ts';
 import { editSpec } from './edit-spec.ts';
 import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
 import { explainDeletion } from './explain-deletion.ts';
@@ -62,6 +63,7 @@ export async function addClusters(
   const known = await readSpecs(bus);
   const taken = wanted.filter(({ name }) => known.some((one) => one.name === name));
   if (taken.length > 0) throw nameTaken(taken.map(({ name }) => name));
+  for (const spec of wanted) refuseMistakenFolders(spec);
   const others = [...known.flatMap(({ spec }) => spec ?? []), ...wanted];
   const warningsBySpec = await Promise.all(
     wanted.map(async (spec) => [...sharedEndpoints(spec, others), ...(await etcdWarnings(spec, options))]),
@@ -131,6 +133,7 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
   if (revision !== undefined && revision !== stored.revision) throw changedMeanwhile(name, stored.revision);
   const base = replacement === undefined ? stored.spec : { ...replacement, ...managedByField(stored) };
   const spec = editSpec(base, { set, unset }, '.');
+  refuseMistakenFolders(spec, stored.spec);
   if (spec.encryption !== undefined) await readRecipients(spec.encryption);
   const others = (await readSpecs(bus)).flatMap((one) => one.spec ?? []);
   const warnings = [

@@ -31,7 +31,7 @@ import { FenceFiles, reviewCluster, withFences } from '@etcd-ops/writer';
 import type { ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
 import { BacklogCheck } from '../backlog/backlog-check.ts';
 import { discardOutdatedBacklog } from '../backlog/discard-backlog.ts';
-import { applyClusters } from './apply-clusters.ts';
+import { applyClusters, refuseNewMistakenFolders } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
@@ -156,6 +156,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   let currentNames: string[] = [];
   let currentSpecs = options.clusters;
   const apply = async (clusters: readonly ClusterSpec[], unsized?: readonly string[]): Promise<ClusterChanges> => {
+    // A single backup may use recorded settings, whose destinations are folders on another host.
+    if ((options.services ?? 'all') === 'all') await refuseNewMistakenFolders(bus, clusters);
     currentSpecs = clusters;
     currentNames = clusters.map(({ name }) => name);
     for (const name of currentNames) registeredNames.add(name);

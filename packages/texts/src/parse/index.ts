@@ -1,5 +1,5 @@
 export { parseEndpoints } from './endpoints.ts';
-export { isRepository, oldBucket, oldRepository } from './old-locations.ts';
+export { containsRepositories, isRepository, oldBucket, oldRepository } from './old-locations.ts';
 export { parsePath } from './paths.ts';
 export { describeMistakenFolder, intendedBucket, parseLocation, type BucketLocation } from './locations.ts';
 export { PROCESSES, SERVICES, type ServiceName } from './service-names.ts';
@@ -19,4 +19,4 @@ export {
 } from './values.ts';
 export { historyOfAutoCompaction, parseHistory, parseQuota } from './history.ts';
 export { PRESET_NAMES, type PresetName, RECOMMENDED } from './presets.ts';
-export { SPEC_DEFAULTS } from './spec-defaults.ts';
+export { OFFSITE_KEEP_DEFAULT, SPEC_DEFAULTS } from './spec-defaults.ts';

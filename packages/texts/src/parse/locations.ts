@@ -44,8 +44,8 @@ const SECRET = /(?:[?&](?:sig|signature|x-amz-signature)|(?:^|;)(?:AccountKey|Sh
 /** A folder on another host, as scp and rsync write it. */
 const OTHER_HOST = /^(?:[\w.-]+@[\w.-]+|[\w-]+(?:\.[\w-]+)+):[/~]|^\\\\\w/;
 /**
- * Matches shorter remote paths, such as `nas:/export`. Such a path is still accepted as a local folder, because earlier versions created
- * backups in folders with such names.
+ * Matches shorter remote paths, such as `nas:/export`. Such a path is read as a local folder, because earlier versions created backups in
+ * folders with such names. No new repository is begun there.
  */
 const MAYBE_OTHER_HOST =
   /^(?:[\w-]{2,}:[/~]|[\w.-]+@[\w.-]+:|[a-z][\w-]*(?:\.[\w-]+)+:|\d+(?:\.\d+){3}:|\[[\da-f:]+\]:)/i;
@@ -107,11 +107,11 @@ export function intendedBucket(text: string, settings: RemoteSettings): string |
   return `${schemeOf(provider)}${text}`;
 }
 
-/** Returns the warning that backups stay on this host, with how to correct or confirm the location. */
+/** Returns the warning that backups stay on this host, and the refusal to begin them there, with how to correct or confirm the location. */
 export function describeMistakenFolder(
   path: string,
   meant: string,
-): Record<'message' | 'remedy' | 'whole', LocalizedText> {
+): Record<'message' | 'remedy' | 'whole' | 'refusal' | 'correction', LocalizedText> {
   // Cut off any secret, because an earlier version may have named a folder after a URL that includes a token.
   const [folder, mistakenFor] = [path, meant].map((text) => text.split(SECRET, 1)[0]) as [string, string];
   const correction = hasScheme(mistakenFor)
@@ -130,7 +130,19 @@ export function describeMistakenFolder(
     en: `${correction.en}. To copy the existing backups to the corrected location, run \`etcd-ops copy\`. If you do mean the local folder, give its absolute path.`,
     zh: `${correction.zh}；\`etcd-ops copy\` 可将已有备份复制过去。若确实要用本机目录，请给出其完整路径。`,
   };
-  return { message, remedy, whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` } };
+  return {
+    message,
+    remedy,
+    whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` },
+    refusal: {
+      en: `The backups would be written to the local folder ${folder}, not to ${mistakenFor}, so nothing was written`,
+      zh: `备份会写入本机目录 ${folder}，而不是 ${mistakenFor}，因此未写入任何内容`,
+    },
+    correction: {
+      en: `${correction.en}. If you do mean the local folder, give its absolute path.`,
+      zh: `${correction.zh}。若确实要用本机目录，请给出其完整路径。`,
+    },
+  };
 }
 
 /**

@@ -19,3 +19,6 @@ export const SPEC_DEFAULTS = {
   'timeouts.snapshotMs': '1h',
   'timeouts.defragMs': '8m',
 } as const;
+
+/** How long the off-site copy keeps backups, unless the user or the repository says otherwise. */
+export const OFFSITE_KEEP_DEFAULT = '30d';

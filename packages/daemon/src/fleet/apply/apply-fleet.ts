@@ -18,6 +18,7 @@ import { natsAccess, type NatsOptions } from '../../run/nats-access.ts';
 import { opsOptions, type OpsOptions } from '../../run/ops-options.ts';
 import { natsOfFile } from '../addresses-of-file.ts';
 import type { Fleet } from '../fleet-file.ts';
+import { refuseMistakenFolders } from '../refuse-mistaken-folders.ts';
 import { checkNewClusters } from './check-new-clusters.ts';
 import { explainPlan, type PlanEntry } from './explain-plan.ts';
 import { StoreInspector } from './inspect-stores.ts';
@@ -79,7 +80,8 @@ export async function applyFleet(
   let etcdCheck: Promise<LocalizedText[]> | undefined;
   const review = async (plan: FleetPlan, extraWarnings: LocalizedText[] = []): Promise<void> => {
     // Validate the encryption recipients here, because a mistyped recipient would make the backups fail on every host.
-    for (const { after } of plan.clusters.filter(isWrite)) {
+    for (const { before, after } of plan.clusters.filter(isWrite)) {
+      if (after !== undefined) refuseMistakenFolders(after, before?.spec);
       if (after?.encryption?.recipients !== undefined) await checkRecipients(after.encryption.recipients);
     }
     const added = plan.clusters.flatMap(({ action, after }) => (action === 'add' && after !== undefined ? after : []));
