@@ -131,6 +131,7 @@ export {
   type ClusterSpec,
   type ClusterSpecInput,
 } from './messages/cluster-spec.ts';
+export { hasChosenRules, isRuleField, OPERATOR_DEFAULT_RULES, withChosenRules } from './messages/chosen-rules.ts';
 export { type DestinationSpec } from './messages/destination-spec.ts';
 export { mistakenFolders, storeOf, storingIn } from './messages/store-of.ts';
 export { type Attempt } from './messages/tasks/attempt.ts';

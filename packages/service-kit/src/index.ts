@@ -37,7 +37,15 @@ export { createStoreMeters } from './store-connections.ts';
 export { runClusterJobs } from './cluster-jobs.ts';
 export { etcdAccess } from './etcd-connections.ts';
 export { cancelled, systemClock, type Clock } from './clock.ts';
-export { endPendingRetentions, parseRetention, retentionInForce, storesOf } from './pending-retention.ts';
+export { isUnknownPolicy, withRecordedRules, withUnknownPolicyHeld } from './repository-retention.ts';
+export {
+  combineRetentions,
+  endPendingRetentions,
+  parseRetention,
+  retentionInForce,
+  storesOf,
+  type RetainedStore,
+} from './pending-retention.ts';
 export { hasOutdatedRetention, keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
 export { isSameRetention, isShorter } from './compare-retentions.ts';
 export { parseRecordedSpec } from './weakened-settings.ts';

@@ -21,6 +21,7 @@ import {
   orError,
   otherWriters,
   readClusterRecord,
+  standingRetentions,
   type ClusterRecord,
   type ObjectStore,
   type Recipients,
@@ -35,6 +36,7 @@ import {
   type SpecArrival,
 } from './pending-retention.ts';
 import { withInheritedKeys } from './repository-encryption.ts';
+import { hasStandardRules, withRecordedRules, withUnknownPolicyHeld } from './repository-retention.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
@@ -145,7 +147,8 @@ export async function recordSpec(
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
   const keepsStoredSpec = isStale && record.spec !== undefined;
   if (keepsStoredSpec || (await belongsToOtherWriter(store, record, options))) return;
-  const next = withSpec(record, await withInheritedKeys(store, spec, record, options), options);
+  const withRules = withRecordedRules(await withInheritedKeys(store, spec, record, options), record);
+  const next = withSpec(await withUnknownPolicyHeld(store, record, spec, options), withRules, options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
     // A failed write is ignored if the file already has this spec.
@@ -156,28 +159,32 @@ export async function recordSpec(
 /**
  * Saves a cluster's configuration in the repository, which must happen before its retention policy deletes anything. Returns the policy in
  * force for the primary store or for a secondary store. The policy is returned even if the configuration cannot be saved, for example
- * because the store is full or locked.
+ * because the store is full or locked. `isPending` is set while a shorter policy waits for confirmation.
  * @throws EtcdOpsError STORE_... if a record cannot be read.
  */
 export async function settleRetention(
   store: ObjectStore,
   spec: ClusterSpec,
   options: RecordOptions & { destination?: { name: string; store: ObjectStore } | undefined; dryRun?: boolean },
-): Promise<ClusterSpec['retention']> {
-  const { destination, dryRun = false, atMs, signal } = options;
+): Promise<ClusterSpec['retention'] & { isPending?: true }> {
+  const { destination, dryRun = false, signal } = options;
   const read = (from: ObjectStore): Promise<ClusterRecord | undefined> =>
     readClusterRecord(from, spec.name, { signal }).catch((error: unknown) => {
       if (isDamagedRecord(error) || isArchived(error)) return undefined;
       throw error;
     });
-  const { retention } = spec.destinations?.find(({ name }) => name === destination?.name) ?? spec;
+  const storeIn = (of: ClusterSpec) => of.destinations?.find(({ name }) => name === destination?.name) ?? of;
   const [record, copied] = await Promise.all([read(store), destination && read(destination.store)]);
   // If the primary store has no readable record, its copy in the secondary store still shows the earlier policy.
   const earlier = record ?? copied;
-  if (earlier === undefined) return retention;
+  if (earlier === undefined) {
+    const own = storeIn(spec);
+    return hasStandardRules(own) ? { ...own.retention, policy: 'KeepAlways' } : own.retention;
+  }
   // If the repository's public keys are unknown, the policy still applies, but the configuration is not saved.
   const withKeys = await withInheritedKeys(store, spec, earlier, options).catch(() => undefined);
-  const next = withSpec(earlier, withKeys ?? spec, { ...options, copied });
+  const withRules = withRecordedRules(withKeys ?? spec, earlier);
+  const next = withSpec(await withUnknownPolicyHeld(store, earlier, spec, options), withRules, { ...options, copied });
   if (
     record !== undefined &&
     withKeys !== undefined &&
@@ -188,7 +195,9 @@ export async function settleRetention(
     // `orError` returns a failure instead of throwing it, so a failed write is ignored.
     await orError(() => store.put(clusterRecordKey(spec.name), encodeClusterRecord(next), { signal }));
   }
-  return retentionInForce(next, { retention, destination: destination?.name }, atMs);
+  const inForce = retentionInForce(next, { retention: storeIn(withRules).retention, destination: destination?.name });
+  const isPending = standingRetentions(next).some((pending) => pending.destination === destination?.name);
+  return isPending ? { ...inForce, isPending } : inForce;
 }
 
 /** Returns whether a task without the lease must leave the record alone, because another daemon or fleet is writing to the repository. */

@@ -7,7 +7,6 @@ import {
   readClusterRecord,
   retentionPolicyOf,
   standingRetentions,
-  type PendingRetention,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
@@ -72,13 +71,13 @@ test.for<[string, Change[], number]>([
     9,
   ],
   [
-    'a week',
+    'a year',
     [
       ['a', 9],
       ['b', 2],
-      ['b', 2, { day: 7 }],
+      ['b', 2, { day: 365 }],
     ],
-    2,
+    9,
   ],
   [
     'a week with takeovers',
@@ -88,7 +87,7 @@ test.for<[string, Change[], number]>([
       ['c', 2, { day: 5 }],
       ['b', 2, { day: 7 }],
     ],
-    2,
+    9,
   ],
   [
     'two outdated hosts',
@@ -100,42 +99,22 @@ test.for<[string, Change[], number]>([
     9,
   ],
   [
-    'an edit that shortens during the week',
+    'an edit that shortens a pending change',
     [
       ['a', 9],
       ['b', 4],
       ['b', 2],
     ],
-    2,
+    9,
   ],
   [
-    'an edit that keeps more during the week',
+    'an edit that keeps more than a pending change',
     [
       ['a', 9],
       ['b', 2],
       ['b', 4, { day: 6 }],
     ],
     9,
-  ],
-  [
-    'the week of such an edit',
-    [
-      ['a', 9],
-      ['b', 2],
-      ['b', 4, { day: 6 }],
-      ['b', 4, { day: 7 }],
-    ],
-    4,
-  ],
-  [
-    'a confirmation and then an edit that keeps more',
-    [
-      ['a', 9],
-      ['b', 4],
-      ['b', 2],
-      ['b', 3],
-    ],
-    3,
   ],
   [
     'the return of an outdated host',
@@ -197,7 +176,7 @@ test.for<[object, object, object]>([
   },
 );
 
-test('a destination keeps its retention for one week after the first store and its host were lost', async () => {
+test('a destination keeps its retention after the first store and its host were lost', async () => {
   await using dir = tempDir();
   const [copy, first] = [await begin(dir.file('copy')), await begin(dir.file('first'), 1)];
   const keeping = (keepLast: number) =>
@@ -207,7 +186,7 @@ test('a destination keeps its retention for one week after the first store and i
   const destination = { name: 'far', store: copy };
   const keptOn = async (day: number) =>
     (await settleRetention(first, keeping(2), { ...arrival('b', { day }), destination })).keepLast;
-  expect([await keptOn(0), await keptOn(6), await keptOn(7), await keptOn(8)]).toEqual([9, 9, 2, 2]);
+  expect([await keptOn(0), await keptOn(6), await keptOn(7), await keptOn(8)]).toEqual([9, 9, 9, 9]);
 });
 
 test('each store has its own pending retention, and a confirmation ends only the one that was shown', async () => {
@@ -218,7 +197,7 @@ test('each store has its own pending retention, and a confirmation ends only the
       retention: { keepLast: first },
       destinations: [{ name, store: { ...STORE, bucket: '/far' }, retention: { keepLast: far } }],
     });
-  const readPending = async () => standingRetentions((await readClusterRecord(store, 'prod'))!, 0);
+  const readPending = async () => standingRetentions((await readClusterRecord(store, 'prod'))!);
   await recordSpec(store, keeping(9, 30), arrival('a'));
   await recordSpec(store, keeping(2, 3, 'renamed'), arrival('b'));
   const [ofFirst, ofFar] = await readPending();
@@ -269,7 +248,7 @@ test('a host that reaches a store by another address finds its recorded retentio
   const spec = keepingInEach(1, 2, 3);
   for (const one of [spec, ...spec.destinations!]) one.store.bucket += '-mounted';
   await recordSpec(store, spec, arrival('b'));
-  expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toMatchObject(
+  expect(standingRetentions((await readClusterRecord(store, 'prod'))!)).toMatchObject(
     [10, 20, 30].map((keepLast) => ({ retention: { keepLast } })),
   );
 });
@@ -290,19 +269,38 @@ test('a record that cannot be fetched stops a collection, and that of a copy sta
   expect(String(await store.get(clusterRecordKey('prod')))).toBe('torn');
 });
 
-test.for([
-  [true, 9],
-  [false, 2],
-] as const)('a week after a first collection (dry: %s), %i fulls are kept', async ([dryRun, expected]) => {
+test.for([true, false])('a first collection (dry: %s) records the change unless it is dry', async (dryRun) => {
   await using dir = tempDir();
   const store = await begin(dir.path);
   await recordSpec(store, keepingInEach(9), arrival('a'));
-  expect(await settleRetention(store, keepingInEach(2), { ...arrival('b'), ...(dryRun && { dryRun }) })).toMatchObject({
-    keepLast: 9,
-  });
-  expect(await settleRetention(store, keepingInEach(2), arrival('b', { day: 7 }))).toMatchObject({
-    keepLast: expected,
-  });
+  const inForce = await settleRetention(store, keepingInEach(2), { ...arrival('b'), dryRun });
+  expect(inForce).toMatchObject({ keepLast: 9, isPending: true });
+  expect(standingRetentions((await readClusterRecord(store, 'prod'))!)).toHaveLength(dryRun ? 0 : 1);
+});
+
+test.for([
+  ['whose date has passed', DAY_MS, 9, '9999-12-31T23:59:59.000Z'],
+  ['that was confirmed', 0, 2, '1970-01-01T00:00:00.000Z'],
+] as const)('a change of 0.11 %s', async ([, untilMs, keepLast, until]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, keepingInEach(2), arrival('b'));
+  const times = { at: new Date(0).toISOString(), until: new Date(untilMs).toISOString() };
+  const heldRetentions = [{ retention: { keepLast: 9 }, host: 'b', ...times }];
+  const record = (await readClusterRecord(store, 'prod'))!;
+  await store.put(clusterRecordKey('prod'), encodeClusterRecord({ ...record, heldRetentions }));
+  expect(await settleRetention(store, keepingInEach(2), arrival('b', { day: 30 }))).toMatchObject({ keepLast });
+  // A host that still runs 0.11 goes by this date.
+  expect(await readClusterRecord(store, 'prod')).toMatchObject({ heldRetentions: [{ until }] });
+});
+
+test('a change stays pending while a one-off backup leaves its destination out', async () => {
+  await using dir = tempDir();
+  const [store, copy] = [await begin(dir.file('first')), await begin(dir.file('copy'))];
+  await recordSpec(store, keepingInEach(5, 20), arrival('a'));
+  for (const spec of [keepingInEach(5, 2), keepingInEach(5)]) await recordSpec(store, spec, arrival('b'));
+  const options = { ...arrival('b'), destination: { name: 'd0', store: copy } };
+  expect(await settleRetention(store, keepingInEach(5, 2), options)).toMatchObject({ keepLast: 20 });
 });
 
 test.for<[object, object, object]>([
@@ -324,7 +322,7 @@ test.for<[object, object, object]>([
   const record = {
     heldRetentions: [{ retention, at: new Date(0).toISOString(), until: new Date(DAY_MS).toISOString() }],
   };
-  expect(retentionInForce(record as never, specOf({ retention: own }), 1)).toMatchObject(expected);
+  expect(retentionInForce(record as never, specOf({ retention: own }))).toMatchObject(expected);
 });
 
 test.for([
@@ -350,7 +348,7 @@ test.for<[string, [pending: object, outdated: object, edited: object], string]>(
   ['raises both', [windowOf(30, 100), windowOf(7, 7), windowOf(30, 100)], 'is gone'],
   ['raises the count and lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 100)], 'stands'],
   ['replaces a count by days', [{ maxBackups: 100 }, { maxBackups: 7 }, { keepDaily: 30 }], 'stands'],
-  ['only lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 7)], 'has ended'],
+  ['only lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 7)], 'stands'],
 ])('the pending changes of both stores after an edit that %s', async ([, retentions, expected]) => {
   await using dir = tempDir();
   const store = await begin(dir.path);
@@ -360,7 +358,7 @@ test.for<[string, [pending: object, outdated: object, edited: object], string]>(
   }
   const record = (await readClusterRecord(store, 'prod'))!;
   expect(record.heldRetentions ?? []).toHaveLength(expected === 'is gone' ? 0 : 2);
-  expect(standingRetentions(record, 0)).toHaveLength(expected === 'stands' ? 2 : 0);
+  expect(standingRetentions(record)).toHaveLength(expected === 'stands' ? 2 : 0);
 });
 
 const SCHEDULES = ['*/20 * * * *', '@daily', '@weekly'];
@@ -374,8 +372,7 @@ async function pendingAfter(...arrivals: Arrival[]) {
     await recordSpec(store, specOf({ retention, snapshots: { schedule } }), arrival(fleet));
   }
   const record = (await readClusterRecord(store, 'prod'))!;
-  const warns = (change: PendingRetention): string => (change.isLonger === true ? 'silent' : 'warns');
-  return { pending: standingRetentions(record, 0).map(warns), isWeakened: record.weakened !== undefined };
+  return { pending: standingRetentions(record), isWeakened: record.weakened !== undefined };
 }
 
 test.for<[object, object, number]>([
@@ -394,52 +391,47 @@ test.for<[object, object, number]>([
   },
 );
 
-test.for<[string, Arrival, Arrival, string]>([
-  ['30 days for 7 fulls', ['a', '@daily', { maxBackups: 7 }], ['b', '@daily', { keepDaily: 30 }], 'silent'],
-  ['6 days for 7 fulls', ['a', '@daily', { maxBackups: 7 }], ['b', '@daily', { keepDaily: 6 }], 'warns'],
-  ['8 fulls for a week', ['a', '@daily', windowOf(7, 7)], ['b', '@daily', { maxBackups: 8 }], 'warns'],
-  ['7 fulls for 7 days', ['a', '@daily', { keepDaily: 7 }], ['b', '@daily', { keepLast: 7 }], 'warns'],
-  ['a week for single backups', ['a', '*/20 * * * *', { maxBackups: 30 }], ['b', '@daily', windowOf(7, 7)], 'warns'],
-])('the pending change after a host that keeps %s', async ([, recorded, arriving, expected]) => {
-  expect((await pendingAfter(recorded, arriving)).pending).toEqual([expected]);
-});
+const PRESET = windowOf(7, 7);
+const OF_CHART = { pointInTimeWindowMs: 7 * DAY_MS, deltaRetention: 'with-base' };
+const TEN_DAYS = { pointInTimeWindowMs: 10 * DAY_MS };
 
-const HALF_DAY = { keepWithinMs: DAY_MS / 2 };
-
-test.for<[string, string, { fleet?: string; isScheduled?: boolean }, object[]]>([
-  ['an edit to 12 hours', 'silent', {}, [HALF_DAY]],
-  ['12 hours on another host', 'silent', { fleet: 'b' }, [HALF_DAY]],
-  ['12 hours, and then 18', 'silent', {}, [HALF_DAY, { keepWithinMs: 0.75 * DAY_MS }]],
-  ['12 hours twice', 'silent', {}, [HALF_DAY, HALF_DAY]],
-  ['an edit to 12 minutes', 'warns', {}, [{ keepWithinMs: 720_000 }]],
-  ['12 hours, and then 12 minutes', 'warns', {}, [HALF_DAY, { keepWithinMs: 720_000 }]],
-  ['12 hours, and then 2 fulls', 'warns', {}, [HALF_DAY, { keepLast: 2 }]],
-  ['12 hours, after one-off backups', 'warns', { isScheduled: false }, [HALF_DAY]],
-])('after 7 fulls on the default schedule, %s is pending and %s', async ([, expected, scene, retentions]) => {
+test.for<[string, boolean, schedule: string, before: object, after: object]>([
+  ["adds the preset to the chart's fleet", true, '@daily', OF_CHART, PRESET],
+  ["adds the preset to the chart's DaemonSet", true, '@daily', TEN_DAYS, PRESET],
+  ['adds the preset to 240 daily fulls', true, '@daily', {}, PRESET],
+  ['adds the preset beside a window', true, '@daily', windowOf(30, 240), windowOf(30, 7)],
+  ['adds the preset beside a count', true, '@daily', { maxBackups: 48 }, windowOf(7, 48)],
+  ['adds the preset beside a rule', true, '@daily', { keepDaily: 30 }, { ...PRESET, keepDaily: 30 }],
+  ['falls back to the default count', true, '@daily', { ...TEN_DAYS, policy: 'KeepAlways' }, TEN_DAYS],
+  ['adds the preset to 240 fulls of three days', false, '*/20 * * * *', {}, PRESET],
+  ['lengthens a window to that of the preset', false, '@daily', windowOf(3, 7), PRESET],
+  ['lowers the count of the preset', false, '@daily', PRESET, windowOf(7, 3)],
+  ['lowers the window of the preset', false, '@daily', PRESET, windowOf(3, 7)],
+  ['lowers a window beside the default count', false, '@daily', TEN_DAYS, windowOf(3, 240)],
+  ['keeps 7 fulls without a window', false, '@daily', { maxBackups: 48 }, { maxBackups: 7 }],
+  ['names the default count, as `cluster show` does', true, '@daily', { maxBackups: 500 }, { policy: 'LimitBased' }],
+])('after an edit that %s, pending is %s', async ([, isPending, schedule, before, after]) => {
   await using dir = tempDir();
   const store = await begin(dir.path);
-  const { fleet = 'a', isScheduled = true } = scene;
-  const ofDaemon = (name: string) => ({ ...arrival(name), source: { fleet: name, sequence: 1, isScheduled: true } });
-  const first = specOf({ retention: { maxBackups: 7 } });
-  await recordSpec(store, first, arrival('a'));
-  if (isScheduled) await recordSpec(store, first, ofDaemon('a'));
-  for (const retention of retentions) await recordSpec(store, specOf({ retention }), ofDaemon(fleet));
-  const record = (await readClusterRecord(store, 'prod'))!;
-  expect(standingRetentions(record, 0).map(({ isLonger }) => (isLonger === true ? 'silent' : 'warns'))).toEqual([
-    expected,
-  ]);
-  expect(record.weakened === undefined).toBe(expected === 'silent' || !isScheduled);
-  const inForce = retentionInForce(record, specOf({ retention: retentions.at(-1) }), 6 * DAY_MS);
-  expect(isShorter(inForce, first.retention)).toBe(false);
+  const ofDaemon = { ...arrival('a', { day: 100 }), source: { fleet: 'a', sequence: 1, isScheduled: true } };
+  const [first, second] = [before, after].map((retention) => specOf({ retention, snapshots: { schedule } }));
+  await recordSpec(store, first!, ofDaemon);
+  const inForce = await settleRetention(store, second!, ofDaemon);
+  if (isPending) expect(isShorter(inForce, first!.retention, { windowReplacesCount: false })).toBe(false);
+  else expect(inForce).toEqual(second!.retention);
+  const pending = standingRetentions((await readClusterRecord(store, 'prod'))!);
+  expect(pending.map(({ isEdit }) => isEdit)).toEqual(isPending ? [undefined] : []);
 });
 
-test('a second outdated host does not silence the warning of a pending change', async () => {
-  const { pending } = await pendingAfter(
-    ['a', '@daily', { maxBackups: 100 }],
-    ['b', '@hourly', { keepDaily: 30 }],
-    ['c', '@hourly', { keepDaily: 31 }],
-  );
-  expect(pending).toEqual(['warns']);
+test.for([
+  [6, 7],
+  [8, 240],
+] as const)('the preset on day %i of one-off backups keeps %i fulls', async ([day, maxBackups]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, specOf({}), arrival('a'));
+  const inForce = await settleRetention(store, specOf({ retention: PRESET }), arrival('b', { day }));
+  expect(retentionPolicyOf(inForce).rules).toEqual([{ kind: 'last', count: maxBackups }]);
 });
 
 test('an edit to a longer retention of another kind neither waits nor warns', async () => {
@@ -456,7 +448,7 @@ test('the end of the warnings of retention ends no pending change, and no warnin
   expect(await endPendingRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(false);
   const record = (await readClusterRecord(store, 'prod'))!;
   expect(record.weakened).toMatchObject([{ what: 'encryption' }]);
-  expect(standingRetentions(record, 0)).toHaveLength(1);
+  expect(standingRetentions(record)).toHaveLength(1);
 });
 
 const HALF_YEAR = { keepWithinMs: 180 * DAY_MS };
@@ -495,10 +487,10 @@ async function expectPendingAfterEdits(edits: object[], schedule: string, isPend
   const inForce = await settleRetention(store, last, arrival('a', { day: 6 }));
   if (isPending) expect(isShorter(inForce, specs[0]!.retention)).toBe(false);
   else expect(inForce).toEqual(last.retention);
-  expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toMatchObject(
+  expect(standingRetentions((await readClusterRecord(store, 'prod'))!)).toMatchObject(
     isPending ? [{ isEdit: true }] : [],
   );
-  expect(await settleRetention(store, last, arrival('a', { day: 7 }))).toEqual(last.retention);
+  expect(await settleRetention(store, last, arrival('a', { day: 7 }))).toEqual(inForce);
 }
 
 test.for([true, false])(

@@ -1,14 +1,12 @@
-// Decides when a shorter retention policy takes effect. A shorter policy deletes backups, so it must be intentional. The shorter policy
-// applies at once if the user confirms it. It also applies at once if it is an edit of the current settings. A policy counts as an edit if
-// it comes from the same NATS installation as the settings that are recorded in the repository.
+// Decides when a shorter retention policy takes effect. A shorter policy deletes backups, so it must be intentional. It applies at once if
+// it is an edit of the current settings, which means that it comes from the same NATS installation as the settings that are recorded in the
+// repository.
 //
 // Any other shorter policy may come from an outdated file. It becomes a pending retention change, and the recorded policy stays in force
-// for a week. An edit that cuts a duration to less than a day is also left pending, because the user has often just typed the
-// wrong unit.
-//
-// The snapshot schedule does not affect this decision, because on-demand backups add full snapshots outside the schedule.
+// until the user confirms the change. Two kinds of edit are also left pending. One cuts a duration to less than a day, because the user has
+// often just typed the wrong unit. The other brings in a preset or a default, whose values the user has not typed.
 import { isDeepStrictEqual } from 'node:util';
-import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterSpecSchema, hasChosenRules, type ClusterSpec } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   encodeClusterRecord,
@@ -22,15 +20,20 @@ import {
   type ObjectStore,
   type PendingRetention,
 } from '@etcd-ops/core';
+import { RECOMMENDED, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { isSameRetention, isShorter } from './compare-retentions.ts';
 import { parseRecordedSpec, schedulesOf } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
-type RetainedStore = Pick<ClusterSpec, 'store' | 'retention'> & { destination?: string };
+export type RetainedStore = Pick<ClusterSpec, 'store' | 'retention' | 'managedBy'> & {
+  destination?: string;
+  replica?: boolean;
+};
 type PendingChange = Omit<PendingRetention, 'destination'>;
 
 const DAY_MS = 86_400_000;
-const PENDING_MS = 7 * DAY_MS;
+/** The `until` of a pending change. A host that runs 0.11 applies the change at that time, and so waits for the confirmation too. */
+export const NEVER = '9999-12-31T23:59:59.000Z';
 const NUMERIC_RULES = [
   'keepLast',
   'keepHourly',
@@ -58,32 +61,35 @@ interface Change {
   arriving: Retention;
   /** The policy in the settings that are being replaced. */
   recorded: Retention;
-  /**
-   * A change to a shorter retention policy can be left pending for a time. This is the earlier policy, which stays in force during that
-   * time. That time may already have expired.
-   */
+  /** The policy before a change that is pending, or was pending until it was confirmed. */
   earlier: Retention | undefined;
   /** The policy that applies now. It is the recorded policy, combined with the earlier policy if a retention change is still pending. */
   inForce: Retention;
   /** Whether the new settings are an edit of the recorded settings, which means that both come from the same NATS installation. */
   isEdit: boolean;
+  /** Whether the new point-in-time window may replace the default number of full snapshots (see `windowCoversDefault`). */
+  replacesDefault: boolean;
 }
 
 /**
- * When new settings arrive, the first matching rule decides whether a pending retention change begins, stays or ends. `ends` keeps the
- * change in the record as ended, and `none` removes it.
+ * When new settings arrive, the first matching rule decides whether a pending retention change begins, stays as it is, or is removed from
+ * the record (`none`).
  */
-const CASES: Record<string, { applies: (change: Change) => boolean; effect: 'begins' | 'stays' | 'ends' | 'none' }> = {
+const CASES: Record<string, { applies: (change: Change) => boolean; effect: 'begins' | 'stays' | 'none' }> = {
   unchanged: {
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
     effect: 'stays',
   },
   shorterUnconfirmed: {
-    applies: ({ arriving, inForce, isEdit }) => !isEdit && isShorter(arriving, inForce),
+    applies: (change) => !change.isEdit && shortens(change, change.inForce),
     effect: 'begins',
   },
   cutBelowDay: {
-    applies: ({ arriving, recorded }) => cutsBelowDay(arriving, recorded) && isShorter(arriving, recorded),
+    applies: (change) => cutsBelowDay(change) && shortens(change, change.recorded),
+    effect: 'begins',
+  },
+  shorterByPreset: {
+    applies: (change) => bringsPresetOrDefault(change) && shortens(change, change.recorded),
     effect: 'begins',
   },
   keepsAllOfEarlier: {
@@ -91,17 +97,18 @@ const CASES: Record<string, { applies: (change: Change) => boolean; effect: 'beg
       earlier === undefined || !isShorter(arriving, earlier, { windowReplacesCount: false }),
     effect: 'none',
   },
-  // A shorter policy is pending, and the user has edited it again. If the new edit keeps more backups in any respect, leave the change
-  // pending. The user may be trying to revert the shorter policy, so the edit must not count as a confirmation of that policy.
-  keepsSomethingMore: {
-    applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
+  // A further edit is no confirmation, because the user may not have seen what the earlier policy keeps.
+  editedAgain: {
+    applies: () => true,
     effect: 'stays',
   },
-  shorterConfirmed: {
-    applies: () => true,
-    effect: 'ends',
-  },
 };
+
+function shortens({ arriving, replacesDefault }: Change, earlier: Retention): boolean {
+  return isShorter(arriving, earlier, {
+    windowReplacesCount: replacesDefault && !hasChosenRules({ retention: earlier }),
+  });
+}
 
 /**
  * Returns whether the new settings and the recorded settings come from the same NATS installation. It is false if that NATS has been
@@ -118,15 +125,19 @@ export function findPendingRetentions(
   arrival: SpecArrival,
 ): PendingRetention[] {
   const { copied } = arrival;
-  // The primary store has lost its record and created a new one, which does not show the destination's earlier policy.
-  const isRecordRecreated = copied !== undefined && copied.createdAt !== record.createdAt;
-  return storesOf(spec).flatMap((retainedStore) => {
+  const stores = storesOf(spec);
+  const changes = stores.flatMap((retainedStore) => {
     const { destination } = retainedStore;
     const pending = findPendingChange(record, retainedStore, spec, arrival);
     if (destination === undefined) return pending ?? [];
-    const found = pending ?? (isRecordRecreated ? findPendingChange(copied, retainedStore, spec, arrival) : undefined);
+    // The primary store's record does not show the destination's earlier policy if it was recreated, or has only the default for it.
+    const needsCopy = copied !== undefined && (copied.createdAt !== record.createdAt || !hasChosenRules(retainedStore));
+    const found = pending ?? (needsCopy ? findPendingChange(copied, retainedStore, spec, arrival) : undefined);
     return found === undefined ? [] : { ...found, destination };
   });
+  // A change stays pending while its destination is left out of the settings, as by a one-off backup.
+  const names = stores.flatMap((store) => [store.destination, findRecorded(record, store)?.destination]);
+  return [...changes, ...standingRetentions(record).filter(({ destination }) => !names.includes(destination))];
 }
 
 function findPendingChange(
@@ -143,8 +154,9 @@ function findPendingChange(
     arriving: store.retention,
     recorded: recorded.retention,
     earlier: pending && parseRetention(pending.retention),
-    inForce: retentionInForce(record, recorded, atMs),
+    inForce: retentionInForce(record, recorded),
     isEdit: continuesRecord(record, source),
+    replacesDefault: windowCoversDefault(store.retention, record, spec, atMs),
   };
   switch (Object.values(CASES).find(({ applies }) => applies(change))!.effect) {
     case 'begins':
@@ -152,24 +164,14 @@ function findPendingChange(
         retention: change.inForce,
         host,
         at: new Date(atMs).toISOString(),
-        until: new Date(atMs + PENDING_MS).toISOString(),
-        ...(change.isEdit && { isEdit: true }),
-        ...(reachesAsFar(change, record, spec) && { isLonger: true }),
+        until: NEVER,
+        ...(change.isEdit && cutsBelowDay(change) && { isEdit: true }),
       };
     case 'stays':
-      // A change that needed no warning gets one if the new edit shortens the retention.
-      return pending?.isLonger === true && isShortened(change, record, spec) ? withWarning(pending) : pending;
-    case 'ends':
-      return pending && markEnded(pending);
+      return pending === undefined || pending.until === pending.at ? pending : { ...pending, until: NEVER };
     case 'none':
       return undefined;
   }
-}
-
-/** Removes `isLonger`, which suppresses the warning about a pending retention change (see `reachesAsFar`). */
-function withWarning(pending: PendingChange): PendingChange {
-  const { isLonger: _, ...rest } = pending;
-  return rest;
 }
 
 function withoutDestination(pending: PendingRetention): PendingChange {
@@ -181,11 +183,24 @@ function withoutDestination(pending: PendingRetention): PendingChange {
  * Returns whether the new policy shortens a retention period to less than a day. A period that was unset counts as unlimited. Snapshot
  * counts are ignored, because they have no unit that a user could get wrong.
  */
-function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
+function cutsBelowDay({ arriving, recorded }: Change): boolean {
   return (['keepWithinMs', 'pointInTimeWindowMs'] as const).some((key) => {
     const ms = arriving[key] ?? 0;
     return ms > 0 && ms < Math.min(recorded[key] || Infinity, DAY_MS);
   });
+}
+
+/**
+ * Returns whether an edit brings in the window or the count of the preset `recommended`, or the default count. A spec does
+ * not say where its values came from, and other settings may override a part of the preset, so each value is recognised on its own.
+ */
+function bringsPresetOrDefault({ arriving, recorded }: Change): boolean {
+  const windowMs = arriving.pointInTimeWindowMs ?? 0;
+  if (windowMs === RECOMMENDED.pointInTimeWindowDays * DAY_MS && windowMs !== recorded.pointInTimeWindowMs) return true;
+  if (policyNameOf(arriving) !== 'LimitBased') return false;
+  if (policyNameOf(recorded) === 'LimitBased' && recorded.maxBackups === arriving.maxBackups) return false;
+  const isDefaultCount = arriving.maxBackups === SPEC_DEFAULTS['retention.maxBackups'];
+  return isDefaultCount || (windowMs > 0 && arriving.maxBackups === RECOMMENDED.maxBackups);
 }
 
 /**
@@ -195,10 +210,9 @@ function cutsBelowDay(arriving: Retention, recorded: Retention): boolean {
 export function retentionInForce(
   record: ClusterRecord,
   { retention, destination }: { retention: Retention; destination?: string | undefined },
-  nowMs: number,
 ): Retention {
-  const pending = standingRetentions(record, nowMs).find((one) => one.destination === destination);
-  return pending === undefined ? retention : combine(retention, parseRetention(pending.retention));
+  const pending = standingRetentions(record).find((one) => one.destination === destination);
+  return pending === undefined ? retention : combineRetentions(retention, parseRetention(pending.retention));
 }
 
 /**
@@ -247,8 +261,11 @@ function withoutRetentionWarnings(record: ClusterRecord, nowMs: number): Cluster
 }
 
 /** Returns the primary store of a cluster, followed by its copy destinations. */
-export function storesOf({ store, retention, destinations = [] }: ClusterSpec): RetainedStore[] {
-  return [{ store, retention }, ...destinations.map((one) => ({ ...one, destination: one.name }))];
+export function storesOf({ store, retention, managedBy, destinations = [] }: ClusterSpec): RetainedStore[] {
+  return [
+    { store, retention, ...(managedBy && { managedBy }) },
+    ...destinations.map((one) => ({ ...one, destination: one.name })),
+  ];
 }
 
 /**
@@ -263,7 +280,7 @@ function markEnded(pending: PendingRetention): PendingRetention {
  * Finds a store in the recorded settings. The store is matched by its location first, because a copy destination may have been renamed or
  * have become the primary store. Otherwise it is matched by its name, because hosts may reach one store at different addresses.
  */
-function findRecorded(record: ClusterRecord, { store, destination }: RetainedStore): RetainedStore | undefined {
+export function findRecorded(record: ClusterRecord, { store, destination }: RetainedStore): RetainedStore | undefined {
   const spec = parseRecordedSpec(record.spec);
   const stores = spec === undefined ? [] : storesOf(spec);
   return (
@@ -273,25 +290,16 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
 }
 
 /**
- * Returns whether a pending retention change needs no warning. That is the case if, given the snapshot schedule, the new rules keep backups
- * at least as long as the old rules.
- *
- * The result is false whenever the recorded schedule is unreliable, which happens in two cases. If an earlier retention change is still
- * pending, the snapshots that it protects may have been taken on a different schedule. And a one-off backup records the default schedule,
- * however seldom the user really runs it.
+ * Returns whether a policy's point-in-time window reaches at least as far back as the default number of full snapshots does. One-off backups
+ * do not follow the recorded schedule, so for them the window must cover the whole life of the repository.
  */
-function reachesAsFar(change: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
-  const { schedule: defaultSchedule } = clusterSpecSchema.shape.snapshots.parse({});
-  const hasDefaultSchedule = parseRecordedSpec(record.spec)?.snapshots.schedule === defaultSchedule;
-  if (hasDefaultSchedule && record.specSource?.isScheduled !== true) return false;
-  return isSameRetention(change.recorded, change.inForce) && !isShortened(change, record, spec);
-}
-
-/** Returns whether, given the snapshot schedule, the new rules may keep backups for less time than the recorded rules. */
-function isShortened({ arriving, recorded }: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
+function windowCoversDefault(retention: Retention, record: ClusterRecord, spec: ClusterSpec, atMs: number): boolean {
   const before = parseRecordedSpec(record.spec);
-  if (before === undefined) return true;
-  return isShorter(arriving, recorded, { schedules: schedulesOf(spec, before), ignoresCount: true });
+  if (before === undefined || record.specSource?.isScheduled !== true) {
+    return atMs - Date.parse(record.createdAt) < (retention.pointInTimeWindowMs ?? 0);
+  }
+  const comparison = { schedules: schedulesOf(spec, before), windowReplacesCount: false, ignoresCount: true };
+  return !isShorter(retention, clusterSpecSchema.shape.retention.parse({}), comparison);
 }
 
 /** Parses a recorded policy. Rules that this version cannot read are assumed to keep everything. */
@@ -301,7 +309,7 @@ export function parseRetention(recorded: unknown): Retention {
 }
 
 /** Returns a policy that keeps every backup that either policy keeps. */
-function combine(own: Retention, earlier: Retention): Retention {
+export function combineRetentions(own: Retention, earlier: Retention): Retention {
   const both = [own, earlier];
   const combined: Retention = { ...own, policy: 'KeepRules' };
   for (const key of NUMERIC_RULES) combined[key] = Math.max(own[key] ?? 0, earlier[key] ?? 0);

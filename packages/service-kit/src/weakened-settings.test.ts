@@ -24,7 +24,14 @@ const copied = (bucket: string, count = 30) => ({
 });
 
 test.for<[string, object[], string[]]>([
-  ['no encryption and no window', [{ ...to(one), ...days(7) }, OFF], ['encryption', 'retention']],
+  [
+    'no encryption and no window',
+    [
+      { ...to(one), ...days(7) },
+      { ...OFF, ...keep({ policy: 'LimitBased' }) },
+    ],
+    ['encryption', 'retention'],
+  ],
   ['another change after the loss', [to(one), OFF, days(1)], ['encryption']],
   ['inherited keys', [to(one), {}], []],
   ['encryption that is back', [to(one), OFF, to(one)], []],

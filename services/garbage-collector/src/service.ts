@@ -73,8 +73,7 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       const keepOptions = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
       // `keepSpec` saves the cluster's spec in the repository.
       const keptSpec = report.dryRun ? {} : await keepSpec(spec, { ...keepOptions, isWithoutLease: true });
-      // `settleRetention` returns the spec's own object, unless a retention change is pending.
-      const pendingFlag = retention !== spec.retention && { isRetentionHeld: true };
+      const pendingFlag = retention.isPending === true && { isRetentionHeld: true };
       return TaskOutcome.of(
         'gc',
         { ...summarizeCollection(report), ...keptSpec, ...pendingFlag },
@@ -156,7 +155,7 @@ class Collector {
     spec: ClusterSpec,
     { store, signal }: { store: ObjectStore; signal: AbortSignal },
     destination?: { name: string; store: ObjectStore },
-  ): Promise<ClusterSpec['retention']> {
+  ): ReturnType<typeof settleRetention> {
     const { bus, clock } = this.#context;
     const source = { ...(await readSpecSource(bus)), isScheduled: true };
     const arrival = { atMs: clock.now(), source, logger: this.#logger };

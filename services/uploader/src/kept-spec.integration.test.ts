@@ -34,9 +34,16 @@ it('a delta makes no store requests except for its object, unless the configurat
   const kept = async () => decodeClusterRecord(await fixture.store.get(record)).spec;
 
   await writeEvents(fixture.bus, 3);
-  // The first put records how the repository began.
+  // The first put records how the repository began. Before its first settings are recorded, it is searched for earlier backups.
   const timeline = timelineRecordKey(CLUSTER, 1);
-  expect(await cut()).toEqual([`put ${record}`, `put ${timeline}`, `get ${record}`, `put ${record}`]);
+  expect(await cut()).toEqual([
+    `get ${record}`,
+    `put ${record}`,
+    `put ${timeline}`,
+    `get ${record}`,
+    `get ${timeline}`,
+    `put ${record}`,
+  ]);
   expect(await kept()).toEqual(fixture.spec);
 
   // The cluster id of the timeline is read once, and recorded with the position.

@@ -1,7 +1,7 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import * as core from '@etcd-ops/core';
 import { endPendingRetentions, recordSpec, settleRetention } from '@etcd-ops/service-kit';
-import { DAY_MS, type Policy, type Site, type SiteName } from './site.ts';
+import { type Policy, type Site, type SiteName } from './site.ts';
 import { CLUSTER } from './writer.ts';
 
 export const OFFSITE = 'offsite-copy';
@@ -18,7 +18,7 @@ export class Daemon {
   readonly #sites: Record<SiteName, Site>;
   #source = { fleet: 'first', sequence: 1 };
   #rules: Record<SiteName, Policy> = { main: { keepLast: 5 }, copy: { keepLast: 9 } };
-  #replaced: { at: SiteName; rules: Policy; untilMs: number }[] = [];
+  #replaced: { at: SiteName; rules: Policy }[] = [];
   #encryption = {};
 
   constructor(sites: Record<SiteName, Site>) {
@@ -47,7 +47,7 @@ export class Daemon {
   }
 
   async takeOver(at: SiteName, rules: Policy): Promise<void> {
-    this.#replaced.push({ at, rules: this.#rules[at], untilMs: Date.now() + 7 * DAY_MS });
+    this.#replaced.push({ at, rules: this.#rules[at] });
     this.#rules[at] = rules;
     this.#source = { fleet: `host of ${Date.now()}`, sequence: 1 };
     await this.#record();
@@ -60,7 +60,7 @@ export class Daemon {
   }
 
   wanted(at: SiteName): Policy[] {
-    const pending = this.#replaced.filter((one) => one.at === at && Date.now() < one.untilMs);
+    const pending = this.#replaced.filter((one) => one.at === at);
     return [this.#rules[at], ...pending.map(({ rules }) => rules)];
   }
 

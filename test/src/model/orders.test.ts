@@ -65,7 +65,6 @@ test.for<[string, Step[]]>([
     ],
   ],
   ['a confirmation', [...OUTDATED, ['confirm']]],
-  ['a week', [...OUTDATED, ['outage', 'copy', 7]]],
   [
     'gc apply in full stores',
     [...OUTDATED, ['gc', ONE, { isFull: true }], ['replicate'], ['gc', ONE, { at: 'copy', isFull: true }]],

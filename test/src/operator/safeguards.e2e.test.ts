@@ -86,11 +86,11 @@ describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
     await declare({ retention: { keepWithin: '1m' } });
     const message = await untilHealthSays('confirm-retention');
     expect(message).toMatch(
-      /Previous: the newest 7 full snapshots.* New: full snapshots no older than 1m.* applies until \d{4}-/,
+      /Previous: the newest 7 full snapshots.* New: full snapshots no older than 1m.* applies until you confirm/,
     );
     await annotateAs(message);
     await untilHealthSays('can be restored');
-    expect(standingRetentions(await record(), Date.now())).toEqual([]);
+    expect(standingRetentions(await record())).toEqual([]);
   });
 
   test('another history stays out while it is suspended, and takes over when it is deleted', async () => {

@@ -316,7 +316,7 @@ spec:
                     - gzip
                     - zstd
                 retention:
-                  description: The retention policy. By default, the newest 240 full snapshots are kept, together with every revision since the oldest of these snapshots. The default also keeps at least one week of revisions. If the Helm chart is installed with `preset=recommended`, the default for a new repository is 7 full snapshots and one week of revisions.
+                  description: The retention policy. By default, an existing repository keeps its recorded policy. In a new repository, the newest 240 full snapshots are kept, together with every revision since the oldest of these snapshots. The default also keeps at least one week of revisions. If the Helm chart is installed with `preset=recommended`, the default for a new repository is 7 full snapshots and one week of revisions.
                   type: object
                   properties:
                     pointInTimeWindow:

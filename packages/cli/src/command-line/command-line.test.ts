@@ -271,7 +271,6 @@ describe('spellings of other tools', () => {
       deltaSnapshotPeriod: 10_000,
       garbageCollectionPeriod: 60_000,
       defragSchedule: '0 0 */3 * *',
-      maxBackups: 240,
       enableCompression: false,
     });
     const line = ['--bucket', 'data-bak', '--prefix', 'prod-etcd', '--data-dir', '/data/restore-data'];

@@ -42,8 +42,8 @@ export const copyFlags = {
   }),
   keptOnly: boolean({
     conflicts: ['snapshot', 'newest', 'since'],
-    en: 'copy only the backups that the retention flags would keep in the target; this avoids copying backups again after `gc apply` has deleted them from the target',
-    zh: '不复制按保留策略参数在目标中不会保留的内容；在目标上以相同参数执行 gc apply 删除的内容不会再次复制',
+    en: 'copy only the backups that the retention flags, or else the recorded policy, would keep in the target; this avoids copying backups again after `gc apply` has deleted them from the target',
+    zh: '不复制按保留策略参数（未给出时按已记录的策略）在目标中不会保留的内容；在目标上以相同参数执行 gc apply 删除的内容不会再次复制',
   }),
   dryRun: boolean({ en: 'show what would be copied', zh: '只显示将要复制的内容' }),
   parallel: count({

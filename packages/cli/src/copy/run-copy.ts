@@ -24,7 +24,7 @@ import { formatBytes, formatCount, formatDuration, formatNumberOf, numberOf, own
 import { chosenStoreSpec } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { retentionZone } from '../retention/retention-zone.ts';
-import { checkedRetention } from '../retention/run-gc.ts';
+import { chooseRetention } from '../retention/choose-retention.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { CopyOptions } from './copy-flags.ts';
@@ -73,7 +73,8 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       parallel,
       dryRun,
       pins,
-      policy: offsite === undefined ? await readPolicy(source, options) : retentionPolicyOf(offsite.retention),
+      policy:
+        offsite === undefined ? await readPolicy(source, specs.target, options) : retentionPolicyOf(offsite.retention),
       signal: cancel.signal,
       bytesPerSecondMax: bandwidth,
       onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
@@ -117,11 +118,15 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   return specs;
 }
 
-/** Returns the retention policy for --kept-only, which copies only the backups that `gc` would keep with the same flags. */
-async function readPolicy(source: ObjectStore, options: CopyOptions): Promise<RetentionPolicy | undefined> {
+/** Returns the retention policy for --kept-only, which copies only the backups that `gc` would keep. If the policy is unknown, all backups are copied. */
+async function readPolicy(
+  store: ObjectStore,
+  target: StoreSpec,
+  options: CopyOptions,
+): Promise<RetentionPolicy | undefined> {
   if (!options.keptOnly) return undefined;
-  const timeZone = await retentionZone(source, options);
-  return retentionPolicyOf({ ...checkedRetention({ ...options, garbageCollectionGrace: 0 }), timeZone });
+  const chosen = await chooseRetention({ store, location: target, isTarget: true }, options);
+  return chosen && retentionPolicyOf({ ...chosen.retention, timeZone: await retentionZone(store, options) });
 }
 
 function scopeOf({ snapshot, newest, since, allowOlder }: CopyOptions): CopyScope {

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { hasChosenRules, type ClusterSpec } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { clusterCommand } from '../fleet/cluster-command.ts';
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
@@ -128,4 +129,15 @@ test('one user does everything, or a second one does maintenance', async () => {
     code: 'CONFIG_INVALID',
     remedy: expect.stringContaining('--maintenance-password-file'),
   });
+});
+
+test('retention rules count as chosen even if they have the default values', async () => {
+  const chosenOf = ({ destinations = [], ...primary }: ClusterSpec) => [primary, ...destinations].map(hasChosenRules);
+  const offsite = ['--offsite-bucket', '/far'];
+  expect(chosenOf(await clusterOf(...offsite, '--preset', 'none', '--garbage-collection-grace', '1h'))).toEqual([
+    false,
+    false,
+  ]);
+  expect(chosenOf(await clusterOf(...offsite, '--max-backups', '240'))).toEqual([true, false]);
+  expect(chosenOf(await clusterOf(...offsite, '--offsite-keep', '30d'))).toEqual([false, true]);
 });

@@ -1,11 +1,11 @@
-import { clusterSpecSchema, type ClusterSpec, type ClusterSpecInput } from '@etcd-ops/bus';
+import { clusterSpecSchema, withChosenRules, type ClusterSpec, type ClusterSpecInput } from '@etcd-ops/bus';
 import { EtcdOpsError, joinTexts } from '@etcd-ops/core';
 import { faultsOf, readSpecOrFaults } from '@etcd-ops/daemon';
 import { alarmFlags } from '../options/alarm-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { encryptionChoiceFlags, packingFlags } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { lockFlags, retentionFlags } from '../options/retention-options.ts';
+import { hasRuleOptions, lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import type { OffsiteOptions } from '../options/offsite-options.ts';
 import { offsiteSpec } from '../store/offsite-spec.ts';
@@ -57,7 +57,7 @@ export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
     },
   };
   const parsed = readSpecOrFaults(clusterSpecSchema, input);
-  if (parsed.spec !== undefined) return parsed.spec;
+  if (parsed.spec !== undefined) return hasRuleOptions(options) ? withChosenRules(parsed.spec) : parsed.spec;
   const faults = joinTexts(
     faultsOf(parsed).map(({ path, message: { en, zh } }) => ({
       en: `${flagOf(path)}: ${en}`,

@@ -9,7 +9,7 @@ import { UNIT, VARIABLES_FILE } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { recipientsFingerprint } from '../store/confirm-recipients.ts';
 import { flagWords } from '../options/flag-words.ts';
-import { OFFSITE_KEEP_DEFAULT } from '../options/offsite-options.ts';
+import { OFFSITE_KEEP_DEFAULT } from '@etcd-ops/texts/parse';
 import { bucketUrl } from '../store/bucket-url.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { hasSharedKey, OFFSITE_SETTINGS } from './shared-secrets.ts';

@@ -1,10 +1,10 @@
+import { OFFSITE_KEEP_DEFAULT } from '@etcd-ops/texts/parse';
 import type { OptionsOf } from './define-command.ts';
 import { choice, duration, file, location, text } from './flag.ts';
 
 /** The name of the copy destination that these flags describe. Its address always comes from local settings, never from a store. */
 export const OFFSITE = 'offsite-copy';
 export const NO_OFFSITE = 'none';
-export const OFFSITE_KEEP_DEFAULT = '30d';
 
 const section = 'offsite';
 

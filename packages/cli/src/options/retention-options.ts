@@ -1,6 +1,7 @@
 import type { ClusterSpecInput } from '@etcd-ops/bus';
 import { DELTA_RETENTIONS, POLICY_NAMES, policyNameOf } from '@etcd-ops/core/retention-policy';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text, type SpecField } from './flag.ts';
 import { presetFlags } from './preset-option.ts';
@@ -43,7 +44,11 @@ export const retentionFlags = {
     zh: '全量备份保留策略；任何 --keep-... 规则要求保留的也会保留',
   }),
   maxBackups: count({
-    ...fieldWithDefault('retention.maxBackups'),
+    field: 'retention.maxBackups',
+    defaultText: {
+      en: `as recorded, or ${SPEC_DEFAULTS['retention.maxBackups']}`,
+      zh: `沿用记录，否则为 ${SPEC_DEFAULTS['retention.maxBackups']}`,
+    },
     section: 'retention',
     note(origin, options): LocalizedText | undefined {
       const why = whyNotCounted(options);
@@ -96,6 +101,16 @@ export const retentionFlags = {
 };
 
 export type RetentionFlagOptions = OptionsOf<typeof retentionFlags>;
+
+/** The options that select which backups are kept. A preset counts by the options that it sets. */
+export const RULE_KEYS = Object.keys(retentionFlags).filter(
+  (key) => !['preset', 'garbageCollectionGrace'].includes(key),
+);
+
+/** Returns whether the options have a retention rule. The value 0 turns a rule off, and so is none. */
+export function hasRuleOptions(options: Partial<RetentionFlagOptions>): boolean {
+  return Object.entries(options).some(([key, value]) => RULE_KEYS.includes(key) && Boolean(value));
+}
 
 /** Object-lock flags of the commands that configure a daemon. `protect` sets such locks by hand. */
 export const lockFlags = {

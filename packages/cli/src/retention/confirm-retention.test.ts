@@ -34,6 +34,7 @@ test.for([
   ['confirm --yes', 1],
   ['confirm --yes --destination far', 9],
   ['plan --keep-last 1', 9],
+  ['apply --yes', 9],
   ['apply --yes --keep-last 2', 9],
   ['apply --yes --keep-last 1', 1],
 ] as const)('after gc %s, list shows that %i fulls are kept', async ([line, keepLast]) => {
@@ -42,7 +43,7 @@ test.for([
   const { store, retention } = listSchema.parse(JSON.parse(await typeCommand(listCommand, '--all', ...backups.flags)));
   expect(store).toContain(backups.scratch.file('backups'));
   expect(retention).toMatchObject({ keepLast });
-  expect('heldUntil' in retention!).toBe(keepLast === 9);
+  expect('pendingSince' in retention!).toBe(keepLast === 9);
 });
 
 test.for([
@@ -66,6 +67,6 @@ test.for([
   }
   cpSync(scratch.file('backups'), scratch.file('far'), { recursive: true });
   await typeCommand(gcCommand, ...line.split(' '), ...backups.flags);
-  const pending = standingRetentions((await readClusterRecord(store, 'test'))!, Date.now());
+  const pending = standingRetentions((await readClusterRecord(store, 'test'))!);
   expect(pending.map(({ destination = 'first' }) => destination)).toEqual(expected);
 });

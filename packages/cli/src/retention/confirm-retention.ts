@@ -85,11 +85,7 @@ async function readPendingChanges(store: ObjectStore, cluster: string) {
   const spec = parseRecordedSpec(record?.spec);
   if (record === undefined || spec === undefined) return [];
   return storesOf(spec).flatMap((storeRules) => {
-    const pending = standingRetentions(record, Date.now()).find(
-      ({ destination }) => destination === storeRules.destination,
-    );
-    return pending === undefined
-      ? []
-      : { ...storeRules, pending, inForce: retentionInForce(record, storeRules, Date.now()) };
+    const pending = standingRetentions(record).find(({ destination }) => destination === storeRules.destination);
+    return pending === undefined ? [] : { ...storeRules, pending, inForce: retentionInForce(record, storeRules) };
   });
 }

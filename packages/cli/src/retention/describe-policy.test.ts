@@ -4,7 +4,7 @@ import { readCommandLine } from '../command-line/command-line.ts';
 import { gcCommand } from './gc-command.ts';
 import type { RetentionFlagOptions } from '../options/retention-options.ts';
 import { describePolicy } from '@etcd-ops/texts/retention';
-import { checkedRetention } from './run-gc.ts';
+import { checkedRetention } from './choose-retention.ts';
 
 async function read(line: string) {
   const call = await readCommandLine(gcCommand, `plan ${line}`.trim().split(' '), {});

@@ -1,10 +1,10 @@
 import type { CallView } from '../options/command-uses.ts';
 import { idleIf, isOn, MAINTAINS_BACKUPS, when } from '../options/common-uses.ts';
-import { defineCommand, type OptionsOf } from '../options/define-command.ts';
+import { defineCommand } from '../options/define-command.ts';
 import { READ_BACKUPS } from '../options/inherited-flags.ts';
-import { retentionFlags } from '../options/retention-options.ts';
+import { RULE_KEYS } from '../options/retention-options.ts';
 import type { SavedOptions } from '../options/saved-options.ts';
-import { gcFlags } from './gc-flags.ts';
+import { gcFlags, type GcOptions } from './gc-flags.ts';
 
 /** `etcd-ops gc plan|apply`: shows which backups the retention policy would delete and why, or deletes them. It needs no daemon. */
 export const gcCommand = defineCommand({
@@ -15,8 +15,8 @@ export const gcCommand = defineCommand({
     zh: '按规则删除旧备份，或删除某时间点之前的全部备份',
   },
   description: {
-    en: '`plan` shows which backups would be kept or deleted and why, and what could then no longer be restored. `apply` marks backups for deletion, and deletes those that were marked at least one grace period ago. The newest chain (a full snapshot and its deltas) is always kept. So are the most recent chain that passed a test restore, pinned revisions and locked objects. The command needs only the store. Pass the same retention flags as to the daemon, preferably in a configuration file.',
-    zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次通过恢复测试的链、被 pin 的 revision 以及被锁定的对象始终保留。策略以参数为准：请与守护进程使用相同的参数，最好写在配置文件中。',
+    en: '`plan` shows which backups would be kept or deleted and why, and what could then no longer be restored. `apply` marks backups for deletion, and deletes those that were marked at least one grace period ago. The newest chain (a full snapshot and its deltas) is always kept. So are the most recent chain that passed a test restore, pinned revisions and locked objects. The command needs only the store. Without retention flags, it applies the policy that is recorded in the repository.',
+    zh: 'plan 显示每个备份保留或删除的原因，以及删除后无法再恢复的范围，不做任何改动。apply 标记要删除的备份，并删除标记已超过宽限期的备份。只需要存储。最新的链、最近一次通过恢复测试的链、被 pin 的 revision 以及被锁定的对象始终保留。未给出保留参数时，使用仓库中记录的策略。',
   },
   argument: {
     name: 'action',
@@ -48,8 +48,8 @@ export const gcCommand = defineCommand({
       apply: {
         summary: { en: 'delete the backups', zh: '执行删除' },
         about: {
-          en: 'Marks backups for deletion, and deletes those that were marked at least one grace period ago. Pass the same rules as to the daemon.',
-          zh: '标记要删除的备份，并删除标记已超过宽限期的备份。请使用与守护进程相同的规则。',
+          en: 'Marks backups for deletion, and deletes those that were marked at least one grace period ago. Without rules, the recorded policy applies.',
+          zh: '标记要删除的备份，并删除标记已超过宽限期的备份。未给出规则时，使用已记录的策略。',
         },
         flags: [
           'before',
@@ -66,8 +66,8 @@ export const gcCommand = defineCommand({
       confirm: {
         summary: { en: 'confirm a pending change to a shorter retention', zh: '确认待生效的保留策略变更' },
         about: {
-          en: 'If the retention policy becomes shorter after a failover or after NATS is replaced, the change stays pending for a week. This command shows both policies, and lets the daemon apply the shorter policy now. It also clears the warning after you shorten the policy yourself.',
-          zh: '随另一台主机或新的 NATS 而来的更短保留策略会暂缓一周。本命令显示前后两种策略，并允许守护进程现在就应用较短的那个。它也会结束你自己修改后出现的警告。',
+          en: 'If the retention policy becomes shorter through a preset, a failover or a new NATS, the change stays pending. This command shows both policies, and lets the daemon apply the shorter one. It also clears the warning after you shorten the policy yourself.',
+          zh: '随预设、另一台主机或新的 NATS 而来的更短保留策略会等待确认。本命令显示前后两种策略，并允许守护进程应用较短的那个。它也会结束你自己修改后出现的警告。',
         },
         flags: ['yes'],
       },
@@ -90,9 +90,9 @@ export const gcCommand = defineCommand({
       zh: '清除到那时为止已被删除或覆盖的全部内容',
     },
     {
-      command: 'etcd-ops gc plan --config etcd-ops.yaml',
-      en: "use the daemon's configuration file",
-      zh: '使用守护进程的配置文件',
+      command: 'etcd-ops gc plan',
+      en: 'show what the recorded policy would remove',
+      zh: '查看已记录的策略将删除什么',
     },
     {
       command: 'etcd-ops gc confirm',
@@ -114,7 +114,7 @@ export const gcCommand = defineCommand({
     { sections: ['retention'], options: ['before'], actions: ['plan', 'apply'] },
   ],
   inherits: () => READ_BACKUPS,
-  overrideSettings: useRetentionOfCopy,
+  overrideSettings: withRuleOrigin,
   exitCodes: [4, 5, 6, 9, 11, 12, 13],
   run: async (options, action) => {
     if (action === 'confirm') return await (await import('./confirm-retention.ts')).runGcConfirm(options);
@@ -127,18 +127,21 @@ export const gcCommand = defineCommand({
   },
 });
 
-type GcCallOptions = OptionsOf<typeof gcFlags> & SavedOptions;
-
 /**
- * Applies the off-site copy's retention policy, unless a flag sets a retention rule. The ordinary rules in the configuration file are meant
- * for the primary store, and would delete most of the copy.
+ * Notes where the retention rules come from. For the off-site copy, its own rules replace those of the configuration file, which are meant
+ * for the primary store and would delete most of the copy.
  */
-function useRetentionOfCopy({ options, settings }: CallView<GcCallOptions>): GcCallOptions {
-  const { offsite, destination } = options;
-  if (offsite === undefined || destination !== offsite.name) return options;
-  const rules = Object.keys(retentionFlags).filter((key) => key !== 'garbageCollectionGrace');
-  if (rules.some((key) => settings.get(key)?.source === 'flag')) return options;
-  const others = Object.fromEntries(Object.entries(options).filter(([key]) => !rules.includes(key)));
+function withRuleOrigin({ options, settings }: CallView<GcOptions & SavedOptions>): GcOptions & SavedOptions {
+  const { offsite, destination, preset } = options;
+  const keys = [...RULE_KEYS, ...(preset === 'recommended' ? ['preset'] : [])];
+  const sources = new Set(keys.map((key) => settings.get(key)?.source));
+  const hasOwnGrace = settings.has('garbageCollectionGrace');
+  if (sources.has('flag')) return { ...options, hasOwnGrace, rulesFrom: 'flags' };
+  if (offsite === undefined || destination !== offsite.name) {
+    const isNamed = destination === undefined && (sources.has('variable') || settings.has('config'));
+    return { ...options, hasOwnGrace, rulesFrom: isNamed ? 'named-settings' : 'found-settings' };
+  }
+  const others = Object.fromEntries(Object.entries(options).filter(([key]) => !keys.includes(key)));
   const { keepWithinMs: keepWithin, pointInTimeWindowMs: pointInTimeWindow } = offsite.retention;
-  return { ...others, keepWithin, pointInTimeWindow } as GcCallOptions;
+  return { ...others, keepWithin, pointInTimeWindow, hasOwnGrace, rulesFrom: 'found-settings' } as GcOptions;
 }

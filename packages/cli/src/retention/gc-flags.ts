@@ -46,4 +46,12 @@ export const gcFlags = {
   ...outputFlags,
 };
 
-export type GcOptions = OptionsOf<typeof gcFlags>;
+/** Says where the retention options of a call come from. No flag sets these options. */
+export interface RuleOrigin {
+  /** `named-settings` are environment variables and the file of --config. `found-settings` are those that the command finds itself. */
+  rulesFrom?: 'flags' | 'named-settings' | 'found-settings';
+  /** Whether the grace period was set, and is not the default. */
+  hasOwnGrace?: boolean;
+}
+
+export type GcOptions = OptionsOf<typeof gcFlags> & RuleOrigin;

@@ -23,10 +23,12 @@ import {
 } from '@etcd-ops/texts';
 import { describePolicy, describeSettings } from '@etcd-ops/texts/retention';
 import { totalBytes } from '../store/object-facts.ts';
+import type { ChosenRetention } from './choose-retention.ts';
 import { countOfKind, describeReason } from './gc-texts.ts';
 
 interface GcContext {
   settings: PolicySettings & { graceMs: number };
+  origin?: Pick<ChosenRetention, 'source' | 'isPending'>;
   output: 'table' | 'json';
   /** What --before adds to the report. */
   before?: { heading: string; lines: string[]; document: object };
@@ -54,14 +56,34 @@ const RANGE_HEADINGS = [
 /** Maximum number of rows in a table; -o json lists all. */
 const SHOWN_MAX = 40;
 
+const POLICY_SOURCES: Readonly<Record<ChosenRetention['source'], LocalizedText | undefined>> = {
+  given: undefined,
+  recorded: { en: 'Using the retention policy that is recorded in the repository.', zh: '使用仓库中记录的保留策略。' },
+  both: {
+    en: 'Keeping what either the settings of this machine or the policy that is recorded in the repository would keep.',
+    zh: '本机设置或仓库中记录的策略，只要其中之一要求保留，就会保留。',
+  },
+};
+const CHANGE_PENDING = {
+  en: 'A shorter policy is waiting for `etcd-ops gc confirm`, and is not applied.',
+  zh: '更短的策略正在等待 `etcd-ops gc confirm`，本次不会应用。',
+};
+
+/** Describes the policy, and says where it comes from unless the user gave it. */
+export function describeChosenPolicy({ settings, origin }: GcContext): string {
+  const notes = [origin && POLICY_SOURCES[origin.source], origin?.isPending === true ? CHANGE_PENDING : undefined];
+  return [...notes.filter((note) => note !== undefined).map(ownText), describePolicy(settings)].join('\n');
+}
+
 /** Prints the result of `gc plan`: what retention would remove and keep, and which revisions stay restorable. */
-export function emitPlan(collection: Collection, { settings, output, before }: GcContext): void {
+export function emitPlan(collection: Collection, { settings, origin, output, before }: GcContext): void {
   const { inventory, plan, losses } = collection;
   if (output === 'json') {
     const { deltaRetention, windowMs, timeZone } = retentionPolicyOf(settings);
     emitJson({
       cluster: inventory.cluster,
       before: before?.document,
+      policySource: origin?.source,
       policy: {
         name: policyNameOf(settings),
         ...describeSettings(settings),
@@ -81,7 +103,7 @@ export function emitPlan(collection: Collection, { settings, output, before }: G
   }
   emitText(
     [
-      before?.heading ?? describePolicy(settings),
+      before?.heading ?? describeChosenPolicy({ settings, output, ...(origin && { origin }) }),
       '',
       ...section(ownText({ en: 'To be removed', zh: '将删除' }), removedTable(collection)),
       ...section(ownText({ en: 'To be kept', zh: '将保留' }), keptTable(plan.keep)),
@@ -99,7 +121,7 @@ export function emitPlan(collection: Collection, { settings, output, before }: G
 export function emitApplied(
   collection: Collection,
   report: CollectionReport,
-  { settings, output, before }: GcContext,
+  { settings, origin, output, before }: GcContext,
 ): void {
   const { inventory, stage, losses } = collection;
   const problems = [...report.refused, ...report.recordsRefused].map(({ key, problem }) => ({ key, problem }));
@@ -107,6 +129,7 @@ export function emitApplied(
     emitJson({
       cluster: inventory.cluster,
       before: before?.document,
+      policySource: origin?.source,
       marked: { ...totalOf(report.marked), keys: report.marked.flatMap(({ keys }) => keys) },
       removed: { ...totalOf(report.removed), keys: report.removed.flatMap(({ keys }) => keys) },
       waiting: totalOf(stage.waiting.map(({ decision }) => decision)),

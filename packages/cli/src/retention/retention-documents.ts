@@ -58,7 +58,7 @@ const losses = {
 export const shownRetentionSchema = z
   .record(z.string(), z.unknown())
   .describe(
-    "the rules in effect, as in a cluster's settings; heldUntil is the time at which a pending change to a shorter retention takes effect",
+    "the rules in effect, as in a cluster's settings; pendingSince is set while a shorter retention waits for `gc confirm`",
   );
 
 export const listedPinSchema = z.object({
@@ -73,9 +73,17 @@ export const listedPinSchema = z.object({
   until: z.string().optional(),
 });
 
+const policySource = z
+  .enum(['given', 'recorded', 'both'])
+  .describe(
+    "whether the given rules applied, the repository's recorded policy, or whatever either keeps; absent with --before",
+  )
+  .optional();
+
 /** Describes the output of `gc plan -o json`. */
 export const gcPlanSchema = z.object({
   cluster: z.string(),
+  policySource,
   policy: z.object({
     deltaRetention: z.string(),
     pointInTimeWindowMs: z.number(),
@@ -113,6 +121,7 @@ export const gcPlanSchema = z.object({
 /** Describes the output of `gc apply -o json`. */
 export const gcAppliedSchema = z.object({
   cluster: z.string(),
+  policySource,
   marked: total.extend({ keys: z.array(z.string()) }).describe('marked by this run, to be deleted by a later run'),
   removed: total.extend({ keys: z.array(z.string()) }),
   waiting: total.describe('marked earlier, and still in the grace period'),

@@ -39,7 +39,11 @@ describe('gc plan', () => {
       deltaRetention: 'with-base',
       timeZone: 'Asia/Shanghai',
     });
-    expect((await plan('--yes')).policy).toMatchObject({ name: 'LimitBased', maxBackups: 240, graceMs: HOUR_MS / 4 });
+    expect((await plan('--point-in-time-window 1d')).policy).toMatchObject({
+      name: 'LimitBased',
+      maxBackups: 240,
+      graceMs: HOUR_MS / 4,
+    });
   });
 
   test('names the backups and the reasons in plain words, and keeps the reasons of JSON', async () => {

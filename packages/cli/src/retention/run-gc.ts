@@ -1,38 +1,39 @@
-import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import {
   applyCollection,
   type Collection,
   type CollectionOptions,
   EtcdOpsError,
-  issueTexts,
-  joinTexts,
   orError,
   planCollection,
   removeObsoleteEvidence,
   retentionPolicyOf,
 } from '@etcd-ops/core';
-import { retentionSpec, type RetentionFlagOptions, retentionFlags } from '../options/retention-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { openChosenStore } from '../store/chosen-store.ts';
+import { emitText } from '../output/emit.ts';
+import { chosenStoreSpec } from '../store/chosen-store.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
+import { checkedRetention, chooseRetention } from './choose-retention.ts';
 import { confirmApplied } from './confirm-retention.ts';
-import { emitApplied, emitPlan, describeRemoval } from './report-gc.ts';
+import { describeChosenPolicy, emitApplied, emitPlan, describeRemoval } from './report-gc.ts';
 import { retentionZone } from './retention-zone.ts';
 import type { GcOptions } from './gc-flags.ts';
-import { flagOfField } from '../options/spec-fields.ts';
 
 /** The minimum age at which an incomplete backup is deleted, as in the daemon. A newer one may still be uploading. */
 export const ORPHAN_GRACE_MS = 86_400_000;
 
 /**
- * Shows which backups the retention flags would delete from a repository, or deletes them.
- * @throws EtcdOpsError NO_BACKUP if the repository has no full snapshot; STORE_FAILED if the store refused a deletion, after all other
+ * Shows which backups the retention policy would delete from a repository, or deletes them.
+ * @throws EtcdOpsError NO_BACKUP if the repository has no full snapshot; CONFIG_INVALID if it has no policy and none is given; STORE_FAILED if the store refused a deletion, after all other
  * deletions are done; CANCELLED if the user declines.
  */
 export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promise<void> {
   using cancel = cancelOnSignal();
-  const retention = checkedRetention(options);
-  const store = await openChosenStore(options);
+  const location = await chosenStoreSpec(options);
+  const store = await openGivenStore(location, options);
+  const chosen = await chooseRetention({ store, location }, options);
+  // Without a policy, the plan only shows whether there are any backups, which decides the error.
+  const retention = chosen?.retention ?? checkedRetention({ garbageCollectionPolicy: 'KeepAlways' });
   const timeZone = await retentionZone(store, options);
   const settings = { ...retention, timeZone };
   const collectionOptions: CollectionOptions = {
@@ -47,7 +48,11 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   };
   const collection = await planCollection(collectionOptions);
   requireBackup(collection, collectionOptions);
-  if (action === 'plan') return emitPlan(collection, { settings, output: options.output });
+  if (chosen === undefined) throw unknownPolicy(collectionOptions);
+  const context = { settings, origin: chosen, output: options.output };
+  if (action === 'plan') return emitPlan(collection, context);
+  // The policy is shown before the prompt, so that the user knows what is being confirmed.
+  if (options.output !== 'json' && chosen.source !== 'given') emitText(describeChosenPolicy(context));
   const { mark, remove } = collection.stage;
   if (mark.length + remove.length > 0) {
     await confirm({ what: describeRemoval(collection, retention), yes: options.yes });
@@ -55,8 +60,10 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   const report = await applyCollection(collection, collectionOptions);
   // Ignore a failure to record that the new retention rules are confirmed, because a store without free space rejects that write. `status`
   // then continues to show the retention change as pending.
-  if (mark.length + remove.length > 0) await orError(() => confirmApplied(store, retention, options));
-  emitApplied(collection, report, { settings, output: options.output });
+  if (mark.length + remove.length > 0 && chosen.source === 'given') {
+    await orError(() => confirmApplied(store, retention, options));
+  }
+  emitApplied(collection, report, context);
   const refusals = [...report.refused, ...report.recordsRefused];
   // Also delete the records that describe the deleted backups, as the daemon does. Some of these records list the names of deleted etcd
   // keys.
@@ -81,17 +88,15 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   }
 }
 
-/** Validates the retention flags, and returns them as the `retention` of a cluster spec. */
-export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['retention'] {
-  const parsed = clusterSpecSchema.shape.retention.safeParse(retentionSpec(options));
-  if (parsed.success) return parsed.data;
-  const issues = issueTexts(parsed.error.issues, (path) =>
-    flagOfField(retentionFlags, ['retention', ...path].join('.')),
-  );
-  throw new EtcdOpsError('CONFIG_INVALID', {
+function unknownPolicy({ store, cluster }: CollectionOptions): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The retention policy is invalid: ${joinTexts(issues).en}`,
-      zh: `保留策略无法使用：${joinTexts(issues).zh}`,
+      en: `${store.description} has no readable record of its own retention policy for ${cluster}, so nothing is deleted`,
+      zh: `${store.description} 中没有 ${cluster} 在该存储的保留策略的可读记录，因此不会删除任何内容`,
+    },
+    remedy: {
+      en: 'Pass the retention rules, such as --keep-daily 30, or --garbage-collection-policy KeepAlways to keep all backups.',
+      zh: '请给出保留规则，如 --keep-daily 30；若要保留全部备份，请给出 --garbage-collection-policy KeepAlways。',
     },
   });
 }

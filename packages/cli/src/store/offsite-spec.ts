@@ -1,15 +1,9 @@
-import { clusterSpecSchema, type DestinationSpec } from '@etcd-ops/bus';
+import { clusterSpecSchema, withChosenRules, type DestinationSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { UsageError, ValueError, type LocalizedText } from '@etcd-ops/texts';
-import { parseDuration, parseLocation, type BucketLocation } from '@etcd-ops/texts/parse';
+import { OFFSITE_KEEP_DEFAULT, parseDuration, parseLocation, type BucketLocation } from '@etcd-ops/texts/parse';
 import { flagName } from '../options/define-command.ts';
-import {
-  NO_OFFSITE,
-  OFFSITE,
-  OFFSITE_KEEP_DEFAULT,
-  OFFSITE_KEYS,
-  type OffsiteOptions,
-} from '../options/offsite-options.ts';
+import { NO_OFFSITE, OFFSITE, OFFSITE_KEYS, type OffsiteOptions } from '../options/offsite-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { invalidValueProblem } from '../options/resolve-options.ts';
 import { CONNECTION_KEY, storeSpec } from './store-spec.ts';
@@ -46,7 +40,10 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   const store = storeSpec(Object.fromEntries([...inherited, ...offsiteEntries]) as RepositoryOptions, 'offsite-');
   const retention = { keepWithinMs: keepMs, pointInTimeWindowMs: keepMs };
   const parsed = clusterSpecSchema.shape.destinations.safeParse([{ name: OFFSITE, store, retention, replica: true }]);
-  if (parsed.success && keepMs > 0) return parsed.data[0];
+  const [offsite] = parsed.data ?? [];
+  if (offsite !== undefined && keepMs > 0) {
+    return options.offsiteKeep === undefined ? offsite : withChosenRules(offsite);
+  }
   throw invalidConfig({
     en: '--offsite-keep must be above 0, and at most 100 years',
     zh: '--offsite-keep 必须大于 0，且不超过 100 年',

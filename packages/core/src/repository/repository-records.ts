@@ -41,9 +41,9 @@ export const clusterRecordSchema = lazily(() =>
       .exactOptional(),
     /**
      * The pending retention changes. If the configuration (`spec`) shortens a retention policy without confirmation, the previous policy is
-     * stored here, and stays in force from `at` to `until`. Confirming the change sets `until` to `at`, which ends that period. An entry
-     * applies to the primary store, or to the secondary store named by `destination`. It stays in this list as long as the configured
-     * policy keeps fewer backups than the previous one.
+     * stored here, and stays in force until the change is confirmed, which sets `until` to `at`. An entry applies to the primary store, or to
+     * the secondary store named by `destination`. It stays in this list as long as the configured policy keeps fewer backups than the
+     * previous one.
      */
     heldRetentions: z
       .array(
@@ -52,14 +52,10 @@ export const clusterRecordSchema = lazily(() =>
           retention: z.record(z.string(), z.unknown()),
           host: z.string(),
           at: timeField(),
+          /** Any time other than `at` means that the change is pending. Up to 0.11, the change took effect at this time. */
           until: timeField(),
           /** Set if the configuration change has shortened a retention period to less than a day. */
           isEdit: z.boolean().exactOptional(),
-          /**
-           * Set if the new retention policy is of a different kind, but keeps at least as much history with the current backup schedule. In
-           * that case no warning is shown.
-           */
-          isLonger: z.boolean().exactOptional(),
         }),
       )
       .exactOptional(),
@@ -100,8 +96,8 @@ export type Weakening = NonNullable<ClusterRecord['weakened']>[number];
 export type PendingRetention = NonNullable<ClusterRecord['heldRetentions']>[number];
 
 /** Returns the previous retention policies that are still in force, because the change to a shorter policy is pending. */
-export function standingRetentions({ heldRetentions = [] }: ClusterRecord, nowMs: number): PendingRetention[] {
-  return heldRetentions.filter(({ at, until }) => until !== at && nowMs < Date.parse(until));
+export function standingRetentions({ heldRetentions = [] }: ClusterRecord): PendingRetention[] {
+  return heldRetentions.filter(({ at, until }) => until !== at);
 }
 
 /** Returns the configuration changes that weakened the backups, and that are recent enough to be reported. */

@@ -78,3 +78,8 @@ test('reports all mistakes together with their paths', () => {
     expect.arrayContaining([expect.stringMatching(/timezone/)]),
   );
 });
+
+test('only an edit of the retention rules chooses them, even with their default value', () => {
+  const edits = ['retention.maxBackups=240', 'retention.graceMs=1h', 'labels.env=prod'];
+  expect(edits.map((one) => edit([one]).retention.policy)).toEqual(['LimitBased', undefined, undefined]);
+});

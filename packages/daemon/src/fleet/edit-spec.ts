@@ -2,7 +2,7 @@ import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { parse } from 'yaml';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { faultsOf, type ReadSpec, readSpecOrFaults } from '../run/spec-faults.ts';
-import { readWrittenSpec } from './written-spec.ts';
+import { readWrittenSpec, withWrittenRules } from './written-spec.ts';
 import { resolveSpec } from './resolve-spec.ts';
 import { withFleetDefaults } from './fleet-defaults.ts';
 
@@ -18,6 +18,7 @@ const FIXED_FIELDS = ['version', 'name', 'managedBy'];
 /** Returns the edited spec, with relative paths resolved against `directory`. A UsageError lists every mistake with its field. */
 export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): ClusterSpec {
   const edited = structuredClone(spec) as Record<string, unknown>;
+  const assigned: Record<string, unknown> = {};
   const problems: UsageProblem[] = [];
   for (const [flag, written] of [
     ...edit.set.map((text) => ['--set', text] as const),
@@ -28,7 +29,8 @@ export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): 
     const path = written.slice(0, Math.max(0, pathEnd)).split('.');
     const problem = pathProblem(path, pathEnd);
     if (problem === undefined) {
-      assign(edited, path, flag === '--set' ? parseValue(written.slice(pathEnd + 1)) : undefined);
+      const value = flag === '--set' ? parseValue(written.slice(pathEnd + 1)) : undefined;
+      for (const target of [edited, assigned]) assign(target, path, value);
     } else {
       const { said, remedy } = problem;
       problems.push({
@@ -39,7 +41,7 @@ export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): 
   }
   if (problems.length > 0) throw new UsageError(problems);
   const read = readWrittenSpec(clusterSpecSchema, withFleetDefaults(edited), { directory, isNew: false });
-  return resolveSpec(requireValid(read), directory);
+  return resolveSpec(withWrittenRules(requireValid(read), assigned), directory);
 }
 
 /** @throws UsageError listing every mistake with the path of its field. */

@@ -6,7 +6,7 @@ import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
-import { coerceSettings, readWrittenSpec } from './written-spec.ts';
+import { coerceSettings, readWrittenSpec, withWrittenRules } from './written-spec.ts';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';
@@ -199,7 +199,7 @@ class FleetReader {
   ): ClusterSpec[] {
     const merged = withFleetDefaults(written, defaults, this.#origin.preset ?? preset);
     const read = readWrittenSpec(fileSpecSchema, merged, { directory: this.#origin.directory, isNew: true });
-    if (read.spec !== undefined) return [resolveSpec(read.spec, this.#origin.directory)];
+    if (read.spec !== undefined) return [resolveSpec(withWrittenRules(read.spec, merged), this.#origin.directory)];
     this.#addIssues(read.issues, prefix, { written, defaults });
     // Despite its name, `schedules` has every mistake that was found outside the schema, such as a value that cannot be parsed.
     for (const { path: at, message } of read.schedules) {

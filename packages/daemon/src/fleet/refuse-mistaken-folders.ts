@@ -13,8 +13,9 @@ export function refuseMistakenFolder(
   { folder, mistakenFor }: { folder: string; mistakenFor: string },
   cluster: string | undefined,
 ): void {
-  if (cluster === undefined ? containsRepositories(folder) : isRepository(join(folder, encodeClusterName(cluster))))
-    return;
+  const hasBackups =
+    cluster === undefined ? containsRepositories(folder) : isRepository(join(folder, encodeClusterName(cluster)));
+  if (hasBackups) return;
   const { refusal, correction } = describeMistakenFolder(folder, mistakenFor);
   throw new EtcdOpsError('CONFIG_INVALID', { message: refusal, remedy: correction });
 }

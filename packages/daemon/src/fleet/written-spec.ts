@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { isRuleField, withChosenRules, type ClusterSpec } from '@etcd-ops/bus';
 import { encodeClusterName, isEtcdOpsError, readValue, STORE_PROVIDERS } from '@etcd-ops/core';
 import type { z } from 'zod';
 import {
@@ -46,6 +46,18 @@ export function readWrittenSpec(
   const { issues, schedules } = read.spec === undefined ? read : { issues: [], schedules: [] };
   // The field `schedules` carries every mistake that was found outside the schema.
   return { issues: issues.filter(isUnreported), schedules: [...faults, ...schedules.filter(isUnreported)] };
+}
+
+/** Marks the retention rules of each store as chosen if the user has written one of them, even with its default value. */
+export function withWrittenRules(spec: ClusterSpec, written: unknown): ClusterSpec {
+  const hasRules = (...path: Path): boolean =>
+    Object.entries(valueAt(written, [...path, 'retention']) ?? {}).some(
+      ([field, value]) => isRuleField(field) && value,
+    );
+  const destinations = spec.destinations?.map((one, index) =>
+    hasRules('destinations', index) ? withChosenRules(one) : one,
+  );
+  return { ...(hasRules() ? withChosenRules(spec) : spec), ...(destinations && { destinations }) };
 }
 
 /** Checks that the name is valid in directory names and NATS subjects. Otherwise the first backup would fail. */

@@ -12,10 +12,11 @@ test.for([
 
 test.for([
   [{}, ['settings-weakened']],
-  [{ isLonger: true }, []],
+  [{ until: new Date(0).toISOString() }, []],
+  [{ destination: 'removed' }, []],
 ] as const)('a retention that waits with %j has the problems %j', ([fields, ids]) => {
   const [at, until] = [new Date(0).toISOString(), new Date(2).toISOString()];
   const heldRetentions = [{ retention: { maxBackups: 7 }, host: 'cp2', at, until, ...fields }];
   const record = { version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: at } as const;
-  expect(judgeRecord({ record: { ...record, heldRetentions } }, 1).map(({ id }) => id)).toEqual(ids);
+  expect(judgeRecord({ record: { ...record, heldRetentions } }, Date.now()).map(({ id }) => id)).toEqual(ids);
 });

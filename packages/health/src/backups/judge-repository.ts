@@ -10,7 +10,7 @@ import {
   type Weakening,
 } from '@etcd-ops/core';
 import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
-import { parseRecordedSpec, parseRetention, storesOf } from '@etcd-ops/service-kit';
+import { isUnknownPolicy, parseRecordedSpec, parseRetention, storesOf } from '@etcd-ops/service-kit';
 import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
@@ -103,10 +103,14 @@ export function judgeRecord({ record }: Pick<BackupFacts, 'record'>, nowMs: numb
   const losses = (record.losses ?? []).filter(
     ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
   );
-  const pending = standingRetentions(record, nowMs)
-    .filter(({ isLonger }) => isLonger !== true)
-    .toSorted((left, right) => left.until.localeCompare(right.until));
-  // A pending retention change is reported instead of a weakened retention, and only the one that takes effect first.
+  const spec = parseRecordedSpec(record.spec);
+  // A change for a destination that the settings no longer have affects nothing.
+  const pending = standingRetentions(record)
+    .filter(
+      ({ destination }) => destination === undefined || spec?.destinations?.some(({ name }) => name === destination),
+    )
+    .toSorted((left, right) => left.at.localeCompare(right.at));
+  // The oldest pending retention change is reported, instead of a weakened retention.
   const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || pending.length === 0);
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
@@ -123,16 +127,17 @@ function problemOfWeakening({ what, at, host, before }: Weakening, record: Clust
 }
 
 function problemOfPendingRetention(pending: PendingRetention, record: ClusterRecord): HealthProblem {
-  const { at, host, until, destination, isEdit } = pending;
+  const { at, host, destination, isEdit } = pending;
   const spec = parseRecordedSpec(record.spec);
   const to = spec && storesOf(spec).find((one) => one.destination === destination)?.retention;
   const facts = {
     what: 'retention',
     host,
-    heldUntil: until,
+    pendingSince: at,
     ...(destination !== undefined && { destination }),
     ...(to && { retentions: { from: parseRetention(pending.retention), to } }),
     ...(isEdit && { isEdit }),
+    ...(isUnknownPolicy(pending) && { isUnknown: true }),
   };
   return { id: 'settings-weakened', since: at, facts };
 }

@@ -15,7 +15,11 @@ test.for<[object, string[]]>([
   [{ endpoints: ['b:2379'], retention: { keepLast: 240, graceMs: 0 } }, []],
   [{ encryption: { recipientsFile: '/keys' } }, []],
 ])('a standby with %j differs in %j, unlike one of an earlier release', ([fields, settings]) => {
-  const standbys = { active: withSettings({}), waiting: [withSettings(fields), RECORD], dead: [] };
+  const standbys = {
+    active: withSettings({ retention: { policy: 'LimitBased' } }),
+    waiting: [withSettings(fields), RECORD],
+    dead: [],
+  };
   expect(findDifferingStandbys(standbys, 'missing').flatMap((one) => one.settings)).toEqual(settings);
 });
 
@@ -28,6 +32,8 @@ test.for<[object, object, string[]]>([
   [OURS, { encrypt: false }, ['encryption']],
   [{}, OURS, ['encryption']],
   [{}, { encrypt: false }, []],
+  [{ retention: { keepLast: 2 } }, {}, []],
+  [{}, { retention: { keepLast: 2 } }, ['retention']],
 ])('beside a daemon that inherits %j, a standby with %j differs in %j', ([recorded, fields, settings]) => {
   const began = { cluster: 'prod', clusterId: '1', createdAt: '2026-01-01T00:00:00.000Z' };
   const record = { version: 1, kind: 'cluster', ...began, spec: { ...SPEC, ...recorded } } as const;

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { inheritsEncryption, type ClusterSpec } from '@etcd-ops/bus';
+import { hasChosenRules, inheritsEncryption, withChosenRules, type ClusterSpec } from '@etcd-ops/bus';
 import { retentionPolicyOf, type Standbys } from '@etcd-ops/core';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FoundRecord } from './recorded-facts.ts';
@@ -14,7 +14,8 @@ export function sharedSettings(spec: ClusterSpec): Record<string, string> {
   // Inherited keys cannot differ, and the contents of a recipients file are unknown here.
   const comparesKeys = !inheritsEncryption(spec) && encryption?.recipientsFile === undefined;
   const groups = {
-    retention: retentionPolicyOf(retention),
+    // A host without retention rules follows the recorded ones, so it cannot differ.
+    ...(hasChosenRules({ retention }) && { retention: retentionPolicyOf(retention) }),
     destinations: destinations.map((one) => [one.name, retentionPolicyOf(one.retention)]),
     schedule: snapshots.schedule,
     ...(comparesKeys && { encryption: encryption?.recipients?.toSorted() ?? [] }),
@@ -34,8 +35,8 @@ export function findDifferingStandbys(
 ): { host: string; settings: string[] }[] {
   if (waiting.length === 0) return [];
   const spec = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
-  // Recorded settings without keys mean that the backups are not encrypted.
-  const inForce = { ...(spec && sharedSettings({ ...spec, encrypt: false })), ...active?.settings };
+  // Recorded settings without keys mean that the backups are not encrypted, and those without rules that the default applies.
+  const inForce = { ...(spec && sharedSettings(withChosenRules({ ...spec, encrypt: false }))), ...active?.settings };
   return waiting.flatMap(({ host, settings: own = {} }) => {
     // A group that only one side has is skipped, because it may come from another version.
     const settings = Object.keys(inForce).filter((name) => name in own && own[name] !== inForce[name]);

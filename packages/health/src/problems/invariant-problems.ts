@@ -1,4 +1,4 @@
-import { formatTime, INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
+import { INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
 import type { PolicySettings } from '@etcd-ops/core';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
@@ -77,12 +77,14 @@ const SETTINGS_ZH: Readonly<Record<string, string>> = {
 type WeakenedFacts = {
   what: string;
   host: string;
-  /** Set for a pending retention change: until when the previous retention applies. */
-  heldUntil?: string;
+  /** Set for a pending retention change: when it was recorded. */
+  pendingSince?: string;
   destination?: string;
   retentions?: { from: PolicySettings; to: PolicySettings };
   /** Whether the cause is a configuration change that shortened a retention period to less than a day. */
   isEdit?: boolean;
+  /** Whether the record of the previous retention policy was lost. */
+  isUnknown?: boolean;
 };
 
 function describeOldAndNew(retentions: WeakenedFacts['retentions']): LocalizedText {
@@ -92,10 +94,21 @@ function describeOldAndNew(retentions: WeakenedFacts['retentions']): LocalizedTe
   return { en: ` Previous: ${from.en}. New: ${to.en}.`, zh: `原策略：${from.zh}。新策略：${to.zh}。` };
 }
 
-function describePendingRetention(
-  { host, destination, retentions, isEdit }: WeakenedFacts,
-  until: string,
-): ProblemTexts {
+function describePendingRetention({ host, destination, retentions, isEdit, isUnknown }: WeakenedFacts): ProblemTexts {
+  if (isUnknown === true) {
+    const rules = retentions && summarizePolicy(retentions.to);
+    return {
+      message: {
+        en: `The repository has no readable record of its previous retention policy, so all backups are kept.${rules ? ` The host ${host} would keep ${rules.en}.` : ''}`,
+        zh: `仓库中没有原保留策略的可读记录，因此保留全部备份。${rules ? `主机 ${host} 将只保留：${rules.zh}。` : ''}`,
+      },
+      advice: {
+        en: 'Set the retention rules that you want, and confirm them:',
+        zh: '请设置所需的保留规则，然后确认：',
+      },
+      command: ['gc', 'confirm'],
+    };
+  }
   const where = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
     ? {
@@ -109,12 +122,12 @@ function describePendingRetention(
   const oldAndNew = describeOldAndNew(retentions);
   return {
     message: {
-      en: `${cause.en}${oldAndNew.en} The previous retention applies until ${until}, after which older backups are deleted.`,
-      zh: `${cause.zh}${oldAndNew.zh}原策略继续生效至 ${until}，之后较早的备份将被删除。`,
+      en: `${cause.en}${oldAndNew.en} The previous retention applies until you confirm the change.`,
+      zh: `${cause.zh}${oldAndNew.zh}在你确认之前，原策略继续生效。`,
     },
     advice: {
-      en: 'If the settings are wrong or outdated, correct them before the older backups are deleted. If the shorter retention is intended, confirm it:',
-      zh: '若设置有误或已过时，请在此之前修正。若确实要缩短保留时间，请确认：',
+      en: 'If the settings are wrong or outdated, correct them. If the shorter retention is intended, confirm it:',
+      zh: '若设置有误或已过时，请修正。若确实要缩短保留时间，请确认：',
     },
     command: ['gc', 'confirm'],
   };
@@ -206,8 +219,8 @@ export const INVARIANT_PROBLEMS = {
     severity: 'warning',
     page: SETTINGS_PAGE,
     describe: (facts) => {
-      const { what, host, heldUntil } = facts;
-      if (heldUntil !== undefined) return describePendingRetention(facts, formatTime(heldUntil));
+      const { what, host, pendingSince } = facts;
+      if (pendingSince !== undefined) return describePendingRetention(facts);
       const { en, zh } = WEAKENINGS[what] ?? {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',

@@ -1,12 +1,11 @@
 import { describeDuration, policyNameOf, retentionPolicyOf, type PolicySettings } from '@etcd-ops/core';
-import { formatTime } from '../times.ts';
 import type { LocalizedText } from '../language.ts';
 import { ownText } from '../language-env.ts';
 
-/** A retention policy to display. `heldUntil` is when a pending, shorter retention will replace it. */
-export type ShownRetention = PolicySettings & { heldUntil?: string };
+/** A retention policy to display. `pendingSince` is set while a shorter policy waits for confirmation. */
+export type ShownRetention = PolicySettings & { pendingSince?: string };
 
-export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): LocalizedText {
+export function summarizePolicy({ pendingSince, ...settings }: ShownRetention): LocalizedText {
   const { windowMs, deltaRetention } = retentionPolicyOf(settings);
   const [name, window] = [policyNameOf(settings), describeDuration(windowMs)];
   const rules = [
@@ -22,9 +21,8 @@ export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): Loc
   const kept = name === 'KeepAlways' ? [{ en: 'all backups', zh: '全部备份' }] : rules;
   return {
     en:
-      kept.map(({ en }) => en).join(', ') +
-      (heldUntil ? ` (a shorter retention is pending until ${formatTime(heldUntil)})` : ''),
-    zh: kept.map(({ zh }) => zh).join('、') + (heldUntil ? `（更短的保留策略将于 ${formatTime(heldUntil)} 生效）` : ''),
+      kept.map(({ en }) => en).join(', ') + (pendingSince ? ' (a shorter retention is waiting for confirmation)' : ''),
+    zh: kept.map(({ zh }) => zh).join('、') + (pendingSince ? '（更短的保留策略正在等待确认）' : ''),
   };
 }
 

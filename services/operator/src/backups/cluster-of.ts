@@ -1,4 +1,4 @@
-import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterSpecSchema, OPERATOR_DEFAULT_RULES, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, readRecipients } from '@etcd-ops/core';
 import { scheduleProblems } from '@etcd-ops/service-kit/schedules';
 import { clusterOfBackup, NAMESPACE_LABEL, secretPath } from '@etcd-ops/service-kit';
@@ -13,7 +13,6 @@ import { storeSpecOf } from './store-of.ts';
 
 /** The cluster label whose value is the uid of the cluster's EtcdStore. */
 export const STORE_LABEL = `${GROUP}/store`;
-const WEEK_MS = 7 * 86_400_000;
 
 /** Maps the fields of a cluster spec to their names in the EtcdBackup, where the names differ. */
 const FIELD_NAMES: Readonly<Record<string, string>> = {
@@ -86,7 +85,7 @@ export function takeOverOf({ metadata }: EtcdBackup): string | undefined {
 
 function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {
   const { pointInTimeWindow, keepWithin, ...counts } = retention;
-  if (Object.keys(retention).length === 0) return { pointInTimeWindowMs: WEEK_MS, deltaRetention: 'with-base' };
+  if (Object.keys(retention).length === 0) return OPERATOR_DEFAULT_RULES;
   return { ...counts, pointInTimeWindowMs: parseMs(pointInTimeWindow), keepWithinMs: parseMs(keepWithin) };
 }
 

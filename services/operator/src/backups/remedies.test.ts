@@ -110,10 +110,10 @@ test.for([
   for (const id of ['not-captured', 'backup-fails']) expect(textOf(id, { failure })).toMatch(advice);
 });
 
-test('a pending retention change names both values, the date and its confirmation', () => {
+test('a pending retention change names both values and its confirmation', () => {
   const within = (keepWithinMs: number) => ({ maxBackups: 240, keepWithinMs });
   const retentions = { from: within(180 * 86_400_000), to: within(60_000) };
-  expect(textOf('settings-weakened', { retentions, isEdit: true, heldUntil: '2027-01-09T12:00:00.000Z' })).toMatch(
-    /m means minutes.* 180d.* 1m.* until 2027-01-.*confirm-retention=2027-01-09T12:00:00.000Z`/,
+  expect(textOf('settings-weakened', { retentions, isEdit: true, pendingSince: '2027-01-09T12:00:00.000Z' })).toMatch(
+    /m means minutes.* 180d.* 1m.* until you confirm.*confirm-retention=2027-01-09T12:00:00.000Z`/,
   );
 });

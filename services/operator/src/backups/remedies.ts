@@ -64,10 +64,10 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'majority-elsewhere':
       return `If this was not intended, correct the spec of the EtcdBackup: ${editCommand}.`;
     case 'settings-weakened': {
-      const { heldUntil } = problem.facts;
+      const { pendingSince } = problem.facts;
       const confirmation =
-        heldUntil &&
-        ` If the change was intended, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
+        pendingSince &&
+        ` If the change was intended, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, pendingSince)}.`;
       return `If this was not intended, correct the spec of the EtcdBackup: ${editCommand}.${confirmation ?? ''}`;
     }
     case 'certificate-expires':

@@ -52,17 +52,17 @@ function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
 
 /**
  * Confirms a pending change of the retention policy. The confirming annotation on the EtcdBackup must contain the time at which the change
- * takes effect. An old annotation therefore cannot confirm a later change.
+ * was recorded. An old annotation therefore cannot confirm a later change.
  */
 async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<undefined> {
   const { context, signal } = operator;
-  const takesEffectAtMs = Date.parse(confirmationOf(backup) ?? '');
-  const store = takesEffectAtMs > context.clock.now() ? await openStoreOf(backup, operator) : undefined;
+  const recordedAtMs = Date.parse(confirmationOf(backup) ?? '');
+  const store = Number.isNaN(recordedAtMs) ? undefined : await openStoreOf(backup, operator);
   if (store === undefined) return;
   const cluster = clusterOfBackup(backup.metadata);
   const record = await readClusterRecord(store, cluster, { signal });
-  const pending = record === undefined ? [] : standingRetentions(record, context.clock.now());
-  const confirmed = pending.filter(({ until }) => Date.parse(until) === takesEffectAtMs);
+  const pending = record === undefined ? [] : standingRetentions(record);
+  const confirmed = pending.filter(({ at }) => Date.parse(at) === recordedAtMs);
   if (confirmed.length === 0) return;
   await endPendingRetentions(store, cluster, confirmed);
   // Make the restorer service read the repository again. Otherwise it would keep reporting the change as pending until its next scheduled

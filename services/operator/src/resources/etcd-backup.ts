@@ -27,7 +27,7 @@ import {
 export const NEW_STORE = `${GROUP}/new-store`;
 /** This annotation lets a fenced EtcdBackup take over its repository. Its value is the id of the fence. */
 export const TAKE_OVER = `${GROUP}/take-over`;
-/** This annotation confirms a pending retention change. Its value is the time at which the change would otherwise take effect. */
+/** This annotation confirms a pending retention change. Its value is the time at which the change was recorded. */
 export const CONFIRM_RETENTION = `${GROUP}/confirm-retention`;
 
 const scheduleSchema = textMatching(
@@ -171,7 +171,7 @@ const specSchema = z.object({
   retention: retentionSchema
     .optional()
     .describe(
-      'The retention policy. By default, the newest 240 full snapshots are kept, together with every revision since the oldest of these snapshots. The default also keeps at least one week of revisions. If the Helm chart is installed with `preset=recommended`, the default for a new repository is 7 full snapshots and one week of revisions.',
+      'The retention policy. By default, an existing repository keeps its recorded policy. In a new repository, the newest 240 full snapshots are kept, together with every revision since the oldest of these snapshots. The default also keeps at least one week of revisions. If the Helm chart is installed with `preset=recommended`, the default for a new repository is 7 full snapshots and one week of revisions.',
     ),
   maintenance: maintenanceSchema
     .optional()

@@ -31,6 +31,8 @@ import {
   keepSpec,
   parseRecordedSpec,
   withInheritedKeys,
+  withRecordedRules,
+  withUnknownPolicyHeld,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
 
@@ -116,10 +118,11 @@ export class RepositoryRepair {
    * otherwise be written only when garbage collection next deletes something.
    */
   async #recordRetention({ spec, store, line, backups: { record }, signal }: Observed): Promise<boolean> {
-    const recorded = typeof record === 'object' ? parseRecordedSpec(record.spec) : undefined;
+    if (typeof record !== 'object') return false;
+    const recorded = parseRecordedSpec(record.spec);
     // The settings of a one-off backup may be temporary, so they are not recorded.
     if (recorded === undefined || line.capture?.watching !== true || spec.snapshots.allowStale === true) return false;
-    if (isSameRetention(spec.retention, recorded.retention)) return false;
+    if (isSameRetention(withRecordedRules(spec, record).retention, recorded.retention)) return false;
     const { bus, clock, logger } = this.#context;
     await keepSpec(spec, { store, bus, clock, logger, signal });
     return true;
@@ -213,7 +216,8 @@ export class RepositoryRepair {
     return true;
   }
 
-  async #newRecord({ spec, store, backups, signal }: Observed): Promise<ClusterRecord> {
+  /** Returns a record to replace a lost one. `known` is the newest record with settings that this process has seen. */
+  async #newRecord({ spec, store, backups, signal }: Observed, known?: ClusterRecord): Promise<ClusterRecord> {
     const { bus, clock, logger } = this.#context;
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
     const clusterId =
@@ -221,8 +225,10 @@ export class RepositoryRepair {
     const record: ClusterRecord = { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at };
     try {
       return {
-        ...record,
-        spec: await withInheritedKeys(store, spec, this.#lastRecord, { logger, signal }),
+        ...(known === undefined
+          ? await withUnknownPolicyHeld(store, record, spec, { atMs: clock.now(), signal })
+          : record),
+        spec: withRecordedRules(await withInheritedKeys(store, spec, this.#lastRecord, { logger, signal }), known),
         specAt: at,
       };
     } catch (error) {
@@ -253,7 +259,10 @@ export class RepositoryRepair {
     logger.warn('objects-lost', { cluster, what });
     const storedRecord = await findClusterRecord(store, cluster, signal);
     if (storedRecord === 'later-format') return;
-    const fresh = await this.#newRecord(observed);
+    const known = [storedRecord, this.#lastRecord].find(
+      (one): one is ClusterRecord => typeof one === 'object' && one.spec !== undefined,
+    );
+    const fresh = await this.#newRecord(observed, known);
     // Reuse the old record's secrets only if the encryption settings are unchanged, because the secrets are encrypted to the old
     // recipients.
     const earlier = isDeepStrictEqual(this.#lastRecord?.spec?.['encryption'], fresh.spec?.['encryption'])

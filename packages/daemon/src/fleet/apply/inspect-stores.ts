@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { hasChosenRules, type ClusterSpec } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   decodeClusterName,
@@ -6,6 +6,7 @@ import {
   listFolders,
   openStore,
   planCollection,
+  readClusterRecord,
   readInventory,
   responseTimeout,
   retentionPolicyOf,
@@ -13,6 +14,7 @@ import {
   type ObjectStore,
   type StoreSpec,
 } from '@etcd-ops/core';
+import { parseRecordedSpec, storesOf } from '@etcd-ops/service-kit';
 
 /** The timeout for each query of a store. `apply` does not require access to the stores, so an unreachable store must not block it. */
 const READ_TIMEOUT_MS = 8_000;
@@ -53,7 +55,12 @@ export class StoreInspector {
   /** Counts the backups that the old retention policy keeps and the new policy deletes. */
   countRemovals(before: RetainedStore, after: RetainedStore): Promise<StoredBackups | undefined> {
     return this.#read(after.store, async (store, signal) => {
-      const planGc = ({ name: cluster, retention, timezone: timeZone }: RetainedStore) => {
+      const recorded = parseRecordedSpec((await readClusterRecord(store, after.name, { signal }))?.spec);
+      const inherited =
+        recorded && storesOf(recorded).find((one) => storeLocationKey(one.store) === storeLocationKey(after.store));
+      const planGc = ({ name: cluster, retention: own, timezone: timeZone }: RetainedStore) => {
+        // Settings without rules follow the recorded policy.
+        const retention = hasChosenRules({ retention: own }) ? own : (inherited?.retention ?? own);
         const policy = retentionPolicyOf({ ...retention, timeZone });
         return planCollection({
           store,
