@@ -8,6 +8,7 @@ import { writeEvents } from './testing/write-events.ts';
 it('a delta makes no store requests except for its object, unless the configuration stored beside it has changed', async (ctx) => {
   need(ctx, 'nats-server');
   await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
+  await fixture.changeSpec({ encrypt: false });
   const asked: string[] = [];
   const store: ObjectStore = proxy<ObjectStore>(fixture.store, {
     get: (key, options) => {
@@ -37,7 +38,6 @@ it('a delta makes no store requests except for its object, unless the configurat
   // The first put records how the repository began. Before its first settings are recorded, it is searched for earlier backups.
   const timeline = timelineRecordKey(CLUSTER, 1);
   expect(await cut()).toEqual([
-    `get ${record}`,
     `put ${record}`,
     `put ${timeline}`,
     `get ${record}`,

@@ -32,3 +32,8 @@ test('a count of one is in the singular', async () => {
     ': the newest full snapshot, the newest full snapshot of 1 day, the newest full snapshot of each of 2 weeks (',
   );
 });
+
+test('no rule is listed beside KeepAlways', async () => {
+  const { settings } = await read('--garbage-collection-policy KeepAlways --keep-last 7');
+  expect(describePolicy(settings)).toBe('Policy KeepAlways: all backups are kept.');
+});

@@ -27,6 +27,10 @@ export function summarizePolicy({ pendingSince, ...settings }: ShownRetention): 
 }
 
 export function describePolicy(settings: PolicySettings): string {
+  // Beside KeepAlways, no other rule has any effect.
+  if (policyNameOf(settings) === 'KeepAlways') {
+    return ownText({ en: 'Policy KeepAlways: all backups are kept.', zh: '策略 KeepAlways：保留全部备份。' });
+  }
   const { deltaRetention, windowMs, timeZone } = retentionPolicyOf(settings);
   const rules = Object.entries(describeSettings(settings)).map(([name, value]) => describeKeepRule(name, value));
   const window = describeDuration(windowMs);
