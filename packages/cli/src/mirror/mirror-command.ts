@@ -146,7 +146,8 @@ export const mirrorCommand = defineCommand({
   uses: mirrorUses,
   flagScopes: [
     { options: ['wait'], actions: ['promote', 'compare'] },
-    { options: ['replace', 'foreignWrites', 'comparePeriod', 'http'], actions: ['run'] },
+    { options: ['replace'], actions: ['run', 'resume', 'compare'] },
+    { options: ['foreignWrites', 'comparePeriod', 'http'], actions: ['run'] },
   ],
   strayWords: [valueFor('address', '--to-endpoints')],
   exitCodes: [4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
