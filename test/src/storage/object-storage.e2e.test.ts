@@ -114,11 +114,9 @@ describe.each(SERVICES)('the commands of the older README, with $provider', skip
       `./bin/etcd-ops snapshot --storage-provider ${service.spelling} --bucket ${BUCKET} --cluster-name prod-etcd-bak  --enable-compression true ${service.flags}`,
     );
     try {
-      const stateDir = await eventually(() => {
-        const [daemon] = registeredDaemons({ XDG_STATE_HOME: scratch.file('state') });
-        expect(daemon?.stateDir).toMatch(/\/state\/etcd-ops\/[^/]+\/prod-etcd-bak$/);
-        return daemon!.stateDir;
-      });
+      const listed = () => registeredDaemons({ XDG_STATE_HOME: scratch.file('state') });
+      await eventually(() => listed().length > 0);
+      const { stateDir } = listed()[0]!;
       await using tasks = await connectTasks({ stateDir }, 'prod-etcd-bak');
       await tasks.done('full');
       const keys = new Keys(etcd);

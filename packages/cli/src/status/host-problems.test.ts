@@ -1,10 +1,11 @@
+import { mkdirSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { registerDaemon } from '@etcd-ops/daemon';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { readConfigDigests } from '../daemon/config-digests.ts';
-import { findEditedFile } from './host-problems.ts';
+import { findEditedFile, findHostProblems } from './host-problems.ts';
 
 test.for<[string, string[]]>([
   ['max-backups: 30', ['max-backups']],
@@ -23,4 +24,11 @@ test.for<[string, string[]]>([
     settings.length === 0 ? [] : [{ id: 'restart-needed', facts: { file, settings } }],
   );
   expect(await findEditedFile(stateDir, 'other')).toEqual([]);
+});
+
+test('what one-off backups have set aside is reported, although no daemon has left a record', async () => {
+  await using dir = tempDir();
+  mkdirSync(dir.file('nats', 'jetstream.set-aside-1-backlog'), { recursive: true });
+  const problems = await findHostProblems({}, { cluster: 'prod', stateDir: dir.path, ownStateDir: dir.path });
+  expect(problems.map(({ id }) => id)).toEqual(['nats-set-aside']);
 });

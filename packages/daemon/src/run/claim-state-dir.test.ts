@@ -182,10 +182,11 @@ describe('the state directory of version 0.11', () => {
     await using host = newHost();
     writeFiles(host.former, FILES);
     if (event !== 'upgrade') writeFiles(host.target, { [MOVE_NOTE]: host.former });
-    else
+    else {
       writeFiles(host.scratch.file('state/etcd-ops/daemons'), {
         '7.json': JSON.stringify({ pid: 7, stateDir: host.former }),
       });
+    }
     renameSync(host.bucket, host.scratch.file('unmounted'));
     await expect(host.claim()).rejects.toMatchObject({ code: 'DISK_FAILED' });
     renameSync(host.scratch.file('unmounted'), host.bucket);
