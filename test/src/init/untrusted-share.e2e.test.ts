@@ -37,7 +37,7 @@ test(
     const [line, stateDir] = /^ +state-dir: (.*)\n/m.exec(readFileSync(configOf(host), 'utf8'))!;
     writeFileSync(configOf(host), readFileSync(configOf(host), 'utf8').replace(line, ''));
     rmSync(stateDir!, { recursive: true });
-    await using daemon = host.start(['snapshot', '--delta-snapshot-period', NEVER, '--state-dir', former]);
+    await using daemon = host.start(['snapshot', '--delta-snapshot-period', NEVER, '--state-dir', former, ...config]);
     await daemon.printed('capture-resumed');
     expect(daemon.errors()).toContain('state-in-store');
     expect((await host.run(['status'])).stderr).toContain('plain text');

@@ -121,7 +121,8 @@ describe('the state directory of version 0.11', () => {
 
   test('stays in use without a writable home directory, which otherwise is an error', async () => {
     await using host = newHost();
-    const homeless = host.userOf({ HOME: '/dev/null' });
+    writeFiles(host.scratch.path, { home: 'not a directory' });
+    const homeless = host.userOf({ HOME: host.scratch.file('home') });
     await expect(homeless.claim()).rejects.toMatchObject({ remedy: expect.stringContaining('--state-dir') });
     writeFiles(host.former, FILES);
     expect(await homeless.claim()).toBe(host.former);
