@@ -13,8 +13,8 @@ import { planRestoreFrom } from './resolve-time.ts';
 interface Scene {
   /** A revision, the second of the snapshot, and what distinguishes it from the snapshot of a daemon in timeline 1. */
   fulls: [number, number, Partial<FullManifest>?][];
-  /** Each delta has the revisions `first` to `last`, one per second from `second` on. */
-  deltas?: { first: number; last: number; second: number; isDamaged?: true }[];
+  /** Each delta has the revisions `first` to `last`, one per second from `second` on. One of 0.11 has only its last time. */
+  deltas?: { first: number; last: number; second: number; isDamaged?: true; isOfV011?: true }[];
   /** The second at which each later timeline began, and the last revision of the timeline before it. */
   forks?: [number, number][];
   timeline?: number;
@@ -27,12 +27,16 @@ async function putScene(store: LocalStore, { fulls, deltas = [], forks = [] }: S
   for (const [revision, second, manifest = { capturedBy: 'daemon' }] of fulls) {
     await putFull(store, { revision, timeline: manifest.timeline ?? 1, createdAtMs: ms(second), manifest });
   }
-  for (const { first, last, second, isDamaged } of deltas) {
+  for (const { first, last, second, isDamaged, isOfV011 } of deltas) {
     const times = Array.from({ length: last - first + 1 }, (_, index) => {
       const timeMs = ms(second + index);
       return [first + index, timeMs, { currentMs: timeMs }] as const;
     });
-    const { key, bytes } = await putDelta(store, { first, last, lastObservedMs: times.at(-1)![1] }, times);
+    const { key, bytes } = await putDelta(
+      store,
+      { first, last, lastObservedMs: times.at(-1)![1] },
+      isOfV011 ? undefined : times,
+    );
     if (isDamaged) await store.put(key, Buffer.alloc(bytes));
   }
   for (const [index, [second, previousRevision]] of forks.entries()) {
@@ -96,6 +100,16 @@ test.for<[string, Scene, Record<number, string>]>([
     'a pause that version 0.11 ended with a snapshot only gets a warning',
     { fulls: [[10, 0], [20, 100, GAP], [30, 200, GAP]], deltas: [{ first: 11, last: 12, second: 30 }] },
     { 50: '12 timeUncertain', 150: '20 unknown 100-200 up to 30@1' },
+  ],
+  [
+    'a readable delta of version 0.11 is not missing',
+    { fulls: [[10, 0]], deltas: [{ first: 11, last: 12, second: 10, isOfV011: true }] },
+    { 8: '10' },
+  ],
+  [
+    'a later timeline without a record shows nothing',
+    { fulls: [[10, 0], [8, 200, { timeline: 2 }]] },
+    { 150: '10 newerTimelineTooYoung' },
   ],
   [
     'a time in a damaged delta is unknown',
