@@ -44,7 +44,7 @@ it('a delta makes no store requests except for its object, unless the configurat
     `get ${timeline}`,
     `put ${record}`,
   ]);
-  expect(await kept()).toEqual(fixture.spec);
+  expect(await kept()).toEqual({ ...fixture.spec, encrypt: false });
 
   // The cluster id of the timeline is read once, and recorded with the position.
   await writeEvents(fixture.bus, 3, 14);
@@ -53,8 +53,15 @@ it('a delta makes no store requests except for its object, unless the configurat
   expect(await cut()).toEqual([]);
 
   const snapshots = { ...fixture.spec.snapshots, schedule: '@weekly' };
-  await fixture.changeSpec({ snapshots });
+  await fixture.changeSpec({ snapshots, encrypt: false });
   await writeEvents(fixture.bus, 3, 20);
   expect(await cut()).toEqual([`get ${record}`, `put ${record}`]);
-  expect(await kept()).toEqual({ ...fixture.spec, snapshots });
+  expect(await kept()).toEqual({ ...fixture.spec, snapshots, encrypt: false });
+
+  // If the encryption is left to the repository, each delta reads the record.
+  await fixture.changeSpec({ snapshots: fixture.spec.snapshots });
+  await writeEvents(fixture.bus, 3, 23);
+  await cut();
+  await writeEvents(fixture.bus, 3, 26);
+  expect(await cut()).toEqual([`get ${record}`]);
 });
