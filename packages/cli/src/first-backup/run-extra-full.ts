@@ -77,7 +77,8 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
   }
 }
 
-function withoutEncryption({ encryption: _, ...spec }: ClusterSpec): ClusterSpec {
+function withoutEncryption(cluster: ClusterSpec): ClusterSpec {
+  const { encryption: _, ...spec } = cluster;
   return { ...spec, encrypt: false };
 }
 
