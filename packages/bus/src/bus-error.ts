@@ -2,6 +2,9 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { ErrorCode, NatsError } from 'nats';
 import { adviseHigherLimit } from './storage-limit.ts';
 
+/** OpenSSL's messages for a certificate from an unknown CA. */
+const UNKNOWN_ISSUER = /unable to verify the first certificate|unable to get local issuer|self.signed certificate/;
+
 /** JetStream error codes that need different handling. Source: nats-server server/errors.json. */
 export const API_ERROR = {
   /** There are too few nodes for the requested replicas, or the leader has not yet received a heartbeat from every node. */
@@ -124,6 +127,16 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
       remedy: {
         en: 'Check the token, user or credentials file given for NATS.',
         zh: '请检查为 NATS 给出的 token、用户或凭证文件。',
+      },
+      cause: error,
+    });
+  }
+  if (UNKNOWN_ISSUER.test(text)) {
+    return new EtcdOpsError('BUS_UNREACHABLE', {
+      message: { en: `${what}: its certificate is not trusted (${text})`, zh: `NATS 的证书不受信任（${text}）` },
+      remedy: {
+        en: 'Give the CA certificate of NATS with --nats-cacert, or for a service with ETCD_OPS_NATS_CA_FILE. With the Helm chart, `helm get notes` shows how to get it.',
+        zh: '请用 --nats-cacert 指定 NATS 的 CA 证书；服务则使用 ETCD_OPS_NATS_CA_FILE。使用 Helm chart 时，`helm get notes` 会说明如何获取该证书。',
       },
       cause: error,
     });

@@ -320,6 +320,7 @@ export {
 export {
   renderAccounts,
   renderServer,
+  CERTIFICATE_OWNER,
   ROUTES_OWNER,
   WITHOUT_ROUTE_POOL,
   type Credential,

@@ -71,6 +71,8 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const config = `tls { cert_file: "${certFile}", key_file: "${keyFile}", ca_file: "${caFile}", verify: true }`;
     await using nats = await startNats({ version, config, access: { tls: client } });
     await using bus = await connectBus({ url: nats.url, name: 'test', tls: client });
+    const untrusting = connectBus({ url: nats.url, name: 'test' });
+    await expect(untrusting).rejects.toThrow('its certificate is not trusted');
 
     const lost = disconnected(bus);
     await nats.stop();

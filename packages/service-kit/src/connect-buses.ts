@@ -42,6 +42,7 @@ export async function connectBuses(settings: BaseSettings, options: ConnectBuses
     nkeyFile: natsNkeyFile,
   };
   const bus = await open({ ...coreUser, name: options.name });
+  if (crossesPodsInPlainText(settings.natsUrl, bus.nc.info)) options.logger.warn('nats-without-tls', {});
   const opsUser = configuredOpsUser(settings);
   const buses = {
     bus,
@@ -50,6 +51,11 @@ export async function connectBuses(settings: BaseSettings, options: ConnectBuses
   // Until here, a failure closes what has been opened. From here on, the caller closes the connections.
   const kept = opened.move();
   return { ...buses, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** Returns whether NATS is a Kubernetes Service that offers no TLS. The client uses TLS whenever the server offers it. */
+function crossesPodsInPlainText(url: string, info: Bus['nc']['info']): boolean {
+  return /\.svc\b/.test(url) && info?.tls_required !== true && info?.tls_available !== true;
 }
 
 /** A user of NATS, with its secret in a file. */

@@ -1,4 +1,12 @@
-import { renderAccounts, renderServer, ROLES, ROLES_OF_FIRST_VERSION, ROUTES_OWNER, type Role } from '@etcd-ops/bus';
+import {
+  renderAccounts,
+  renderServer,
+  ROLES,
+  ROLES_OF_FIRST_VERSION,
+  CERTIFICATE_OWNER,
+  ROUTES_OWNER,
+  type Role,
+} from '@etcd-ops/bus';
 
 /** `garbage-collector` -> `ETCD_OPS_NATS_PASSWORD_GARBAGE_COLLECTOR`. */
 function variable(what: string, { name }: Role): string {
@@ -83,5 +91,5 @@ export function natsFiles(): Record<string, string> {
 
 /** Returns the chart's list of the Secrets that its NATS may read and create. */
 export function natsSecretNames(): string {
-  return [...ROLES.map(({ name }) => name), ROUTES_OWNER].map((owner) => `nats-${owner}\n`).join('');
+  return [...ROLES.map(({ name }) => name), ROUTES_OWNER, CERTIFICATE_OWNER].map((owner) => `nats-${owner}\n`).join('');
 }

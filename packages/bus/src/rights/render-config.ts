@@ -120,6 +120,8 @@ export interface ServerOptions {
 
 /** The user name with which NATS nodes connect to each other. */
 export const ROUTES_OWNER = 'routes';
+/** The generated certificate of NATS is stored under this name, beside the secrets of the roles. */
+export const CERTIFICATE_OWNER = 'certificate';
 
 /** The setting that turns route pooling off. It is commented out, because nats-server 2.9 would not start with it. */
 export const WITHOUT_ROUTE_POOL = '# pool_size: -1';

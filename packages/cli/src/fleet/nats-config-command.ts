@@ -51,6 +51,11 @@ export const natsConfigCommand = defineCommand({
     }),
     tlsCert: file({ en: 'path of the server certificate on the NATS hosts', zh: 'NATS 主机上的证书' }),
     tlsKey: file({ en: 'path of the private key on the NATS hosts', zh: 'NATS 主机上的私钥' }),
+    tlsHosts: list({
+      value: 'hosts',
+      en: 'with --secrets-namespace: use TLS with the Secret nats-certificate; if it is missing, create it for these hosts, the nodes and localhost',
+      zh: '配合 --secrets-namespace：使用 Secret nats-certificate 启用 TLS；若不存在，则为这些主机、各节点和 localhost 创建',
+    }),
     verifyClients: boolean({
       en: 'require client certificates signed by the CA of --tls-ca',
       zh: '客户端也必须持有该 CA 的证书',

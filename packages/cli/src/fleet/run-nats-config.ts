@@ -17,17 +17,17 @@ export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
       zh: '这些节点不会接管 nats-server.conf 那台服务器的数据。停止它之前，请保存 `etcd-ops cluster list` 的输出。之后用 `apply --replicas 3` 和 `fleet rebuild` 重新登记集群；见 docs/zh/operations/apply.md。',
     });
   }
+  const hasTls = (options.tlsCert ?? options.tlsHosts) !== undefined;
   if (hasOpenRoutes) {
-    const who =
-      options.tlsCert === undefined
-        ? { en: 'any server that reaches port 6222', zh: '任何能访问 6222 端口的服务器' }
-        : { en: 'any holder of a certificate from the CA', zh: '任何持有该 CA 所签证书的一方' };
+    const who = hasTls
+      ? { en: 'any holder of a certificate from the CA', zh: '任何持有该 CA 所签证书的一方' }
+      : { en: 'any server that reaches port 6222', zh: '任何能访问 6222 端口的服务器' };
     say({
       en: `The routes between these NATS nodes have no password, so ${who.en} can join them and read etcd's values. Run this command again with --route-password, copy the files to all nodes, and restart all nodes together.`,
       zh: `这些 NATS 节点之间的路由没有密码，因此${who.zh}都能加入并读取 etcd 的值。请加上 --route-password 再次运行本命令，把文件复制到所有节点，然后同时重启所有节点。`,
     });
   }
-  if (options.tlsCert === undefined) {
+  if (!hasTls) {
     say({
       en: "Without TLS, etcd's values are sent to NATS in plain text. If other machines connect, add --tls-ca, --tls-cert and --tls-key.",
       zh: '未启用 TLS 时，etcd 的值以明文传到 NATS。若有其他机器，请加上 --tls-ca、--tls-cert 和 --tls-key。',

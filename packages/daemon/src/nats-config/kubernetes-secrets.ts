@@ -10,12 +10,22 @@ import {
   setHeaderOptions,
   type V1Secret,
 } from '@kubernetes/client-node';
-import type { NatsSecrets, WantedSecret } from './nats-secrets.ts';
+import { CERTIFICATE_OWNER } from '@etcd-ops/bus';
+import type { CertificateFiles } from './create-certificate.ts';
+import type { NatsSecrets } from './nats-secrets.ts';
 
 /** A few attempts are enough, because a conflict means that another process has stored the secret, so the next read finds it. */
 const ATTEMPTS_MAX = 3;
 /** The address that the Kubernetes client uses if it finds no configuration (`loadFromDefault`). */
 const NO_CONFIGURATION = 'http://localhost:8080';
+
+interface WantedFiles<Name extends string> {
+  names: readonly Name[];
+  create: () => Record<Name, string>;
+  rotate: boolean;
+  /** The value of the Secret's label `app.kubernetes.io/component`. */
+  component: string;
+}
 
 /**
  * Keeps each NATS user's password or nkey in the Secret `nats-<owner>`, which the manifests and the chart mount. All NATS pods run this
@@ -24,26 +34,19 @@ const NO_CONFIGURATION = 'http://localhost:8080';
  */
 export function secretsInKubernetes(namespace: string): NatsSecrets {
   const api = connect();
-  const nameOf = (owner: string): string => `nats-${owner}`;
-  const locationOf = (owner: string): string => `Secret ${namespace}/${nameOf(owner)}`;
+  const locationOf = (owner: string): string => describeSecret(namespace, owner);
   return {
     locationOf,
     async find({ owner, name }) {
       try {
-        return valueOf(await readSecret(api, { namespace, name: nameOf(owner) }), name);
+        return valueOf(await readSecret(api, { namespace, name: `nats-${owner}` }), name);
       } catch (error) {
         throw failed(locationOf(owner), error);
       }
     },
-    async keep(wanted) {
-      for (let attempt = 1; ; attempt++) {
-        try {
-          return await readOrStore(api, { namespace, name: nameOf(wanted.owner) }, wanted);
-        } catch (error) {
-          // Only a conflict (409) is retried.
-          if (httpStatus(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(locationOf(wanted.owner), error);
-        }
-      }
+    async keep({ owner, name, create, rotate }) {
+      const wanted = { names: [name], create: () => ({ [name]: `${create()}\n` }), rotate, component: 'nats-user' };
+      return (await keepFiles<string>(api, { namespace, owner }, wanted))[name]!.trim();
     },
     refusalOf(owner, error) {
       if (!(error instanceof EtcdOpsError) || error.facts['status'] !== 403) return undefined;
@@ -53,6 +56,32 @@ export function secretsInKubernetes(namespace: string): NatsSecrets {
       };
     },
   };
+}
+
+/** Keeps the certificate of NATS in one Secret. Its files are written together, so all NATS pods get the same CA. */
+export async function keepCertificate(namespace: string, create: () => CertificateFiles): Promise<CertificateFiles> {
+  const names = ['ca.crt', 'tls.crt', 'tls.key'] as const;
+  const wanted = { names, create, rotate: false, component: 'nats-certificate' };
+  return await keepFiles(connect(), { namespace, owner: CERTIFICATE_OWNER }, wanted);
+}
+
+function describeSecret(namespace: string, owner: string): string {
+  return `Secret ${namespace}/nats-${owner}`;
+}
+
+async function keepFiles<Name extends string>(
+  api: CoreV1Api,
+  { namespace, owner }: { namespace: string; owner: string },
+  wanted: WantedFiles<Name>,
+): Promise<Record<Name, string>> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await readOrStore(api, { namespace, name: `nats-${owner}` }, wanted);
+    } catch (error) {
+      // Only a conflict (409) is retried.
+      if (httpStatus(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(describeSecret(namespace, owner), error);
+    }
+  }
 }
 
 function connect(): CoreV1Api {
@@ -85,32 +114,33 @@ function noCluster(message: { en: string; zh: string }): UsageError {
  * cannot restrict a POST. Each process uses its own field manager. If two processes write, the second therefore gets a conflict, and does
  * not replace a secret that is in use.
  */
-async function readOrStore(
+async function readOrStore<Name extends string>(
   api: CoreV1Api,
   location: { namespace: string; name: string },
-  { name, create, rotate }: WantedSecret,
-): Promise<string> {
+  { names, create, rotate, component }: WantedFiles<Name>,
+): Promise<Record<Name, string>> {
   const existing = await readSecret(api, location);
-  const storedSecret = valueOf(existing, name);
-  if (storedSecret !== undefined && !rotate) return storedSecret;
-  const secret = create();
+  const stored = names.map((name) => [name, valueOf(existing, name)] as const);
+  if (!rotate && stored.every(([, text]) => text !== undefined))
+    return Object.fromEntries(stored) as Record<Name, string>;
+  const files = create();
   const resourceVersion = existing?.metadata?.resourceVersion;
   const body: V1Secret = {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: {
       ...location,
-      labels: { 'app.kubernetes.io/part-of': 'etcd-ops', 'app.kubernetes.io/component': 'nats-user' },
+      labels: { 'app.kubernetes.io/part-of': 'etcd-ops', 'app.kubernetes.io/component': component },
       ...(resourceVersion === undefined ? {} : { resourceVersion }),
     },
-    data: { [name]: Buffer.from(`${secret}\n`).toString('base64') },
+    data: Object.fromEntries(names.map((name) => [name, Buffer.from(files[name]).toString('base64')])),
   };
   await api.patchNamespacedSecret(
     // An existing Secret is overwritten by force. Its `resourceVersion` in the body still turns a concurrent write into a conflict.
     { ...location, body, fieldManager: `etcd-ops-${randomUUID()}`, force: existing !== undefined },
     setHeaderOptions('Content-Type', PatchStrategy.ServerSideApply),
   );
-  return secret;
+  return files;
 }
 
 async function readSecret(

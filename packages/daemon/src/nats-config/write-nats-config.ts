@@ -14,6 +14,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { createPassword, replaceFile, secretsInFolder, type NatsSecrets } from './nats-secrets.ts';
 import { chooseRoutePassword } from './route-password.ts';
+import { writeCertificate } from './write-certificate.ts';
 
 export interface NatsConfigOptions {
   dir: string;
@@ -31,6 +32,8 @@ export interface NatsConfigOptions {
   tlsCa?: string;
   tlsCert?: string;
   tlsKey?: string;
+  /** The host names of a certificate that is created if it is missing, in addition to those of the nodes. */
+  tlsHosts?: string[];
   verifyClients: boolean;
 }
 
@@ -53,7 +56,10 @@ export async function writeNatsConfig(
 ): Promise<{ servers: number; users: number; hasOpenRoutes: boolean }> {
   const { dir, auth, rotate = [] } = options;
   const nodes = (options.node ?? ['nats=127.0.0.1']).map(parseNode);
-  const tls = readTlsOptions(options);
+  const tls =
+    options.tlsHosts === undefined
+      ? readTlsOptions(options)
+      : await writeCertificate([...options.tlsHosts, ...nodes.map(({ host }) => host)], options);
   const unknown = rotate.filter((name) => ROLES.every((role) => role.name !== name));
   if (unknown.length > 0) {
     throw new EtcdOpsError('USAGE', {

@@ -20,6 +20,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'health-address-not-recorded': '无法记录健康检查的地址',
   'health-request-failed': '无法响应健康检查请求',
   'nats-awaited': '正在等待 NATS',
+  'nats-without-tls': 'NATS 未启用 TLS，etcd 的值以明文经过 Pod 网络',
   'clusters-awaited': '正在等待集群配置',
   'secret-unreadable': '无法重新读取 Secret',
   'cluster-unreadable': '无法读取某个集群的配置，该配置未生效',

@@ -70,6 +70,11 @@ export const PROCESS_EVENTS = {
     'The field `reason` names the flag. Remove the flag from the command line.',
   ],
   'nats-awaited': ['warn', 'Waiting for NATS', 'The process retries until it can connect.'],
+  'nats-without-tls': [
+    'warn',
+    "NATS does not use TLS, so etcd's values cross the pod network in plain text",
+    'With the Helm chart, upgrade with `--set fleet.nats.tls=true`. For your own NATS, enable TLS there, and use a `tls://` URL or set `ETCD_OPS_NATS_CA_FILE`.',
+  ],
   'clusters-awaited': [
     'warn',
     'Waiting for the cluster specs',
