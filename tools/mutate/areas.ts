@@ -256,6 +256,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'advance-restore member-pods plan-members restore-target',
         'plan-restore repository-server volume-jobs volume-space discard-fills',
       ),
+      ...inFolder('services/operator/src/backups', 'endpoints-of'),
       ...inFolder('services/operator/src/restore/source', 'source-access source-target'),
       ...inFolder('services/operator/src/volume-job', 'fill-volume measure-volume needed-space old-data'),
       ...inFolder('services/operator/src/old-data', 'advance-removal plan-removal'),
@@ -263,6 +264,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ],
     tests: [
       'services/operator/src/{restore,restore/source,volume-job,old-data}/*.test.ts',
+      'services/operator/src/backups/{cluster-of,endpoints-of}.test.ts',
       'packages/actions/src/restore/in-place/*.test.ts',
     ],
   },

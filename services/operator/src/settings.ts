@@ -17,9 +17,12 @@ export const operatorSettings = z.object({
   operatorEtcdReaders: listSetting().describe(READERS),
   operatorStoreReaders: listSetting().describe(READERS),
   operatorRestorers: listSetting().describe(READERS),
-  operatorOutsideEndpoints: booleanSetting({ default: true }).describe(
-    'Whether an EtcdBackup may use IP addresses and external hosts as endpoints. If not, it can use only Services in its own namespace.',
-  ),
+  operatorOutsideEndpoints: booleanSetting({ default: false })
+    .unwrap()
+    .optional()
+    .describe(
+      'Whether an EtcdBackup may use IP addresses and external hosts as endpoints, and not only Services in its own namespace. The default is false, but endpoints that are already backed up stay allowed until you set false explicitly.',
+    ),
   operatorPreset: z
     .enum(PRESET_NAMES)
     .default('none')

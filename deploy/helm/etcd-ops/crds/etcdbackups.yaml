@@ -456,6 +456,11 @@ spec:
                               message: write a key of letters, digits, dashes, underscores and dots
                       required:
                         - secretName
+                encrypt:
+                  description: Turns encryption off, unless this resource or its EtcdStore has public keys. Without this field, an encrypted repository stays encrypted with its recorded keys.
+                  type: boolean
+                  enum:
+                    - false
               required:
                 - etcd
               description: The desired state.

@@ -155,6 +155,11 @@ spec:
                       description: The public age keys to which backups are encrypted. Each of the matching private keys can decrypt every backup by itself.
                   required:
                     - recipients
+                encrypt:
+                  description: Turns encryption off for EtcdBackups that have no public keys. Without this field, an encrypted repository stays encrypted with its recorded keys.
+                  type: boolean
+                  enum:
+                    - false
                 allowedNamespaces:
                   description: Other namespaces whose EtcdBackups may use this store. `*` allows all namespaces.
                   maxItems: 2000
@@ -174,6 +179,8 @@ spec:
                   message: forcePathStyle is allowed only with the provider S3
                 - rule: "!has(self.account) || self.provider == 'ABS'"
                   message: account is allowed only with the provider ABS
+                - rule: "!has(self.encrypt) || !has(self.encryption)"
+                  message: set either encryption or encrypt
               description: The desired state.
             status:
               type: object

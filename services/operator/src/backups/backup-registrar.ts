@@ -11,7 +11,7 @@ import { NEW_STORE, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { keyOf } from '../resources/fields.ts';
 import { resolveCluster, STORE_LABEL, takeOverOf } from './cluster-of.ts';
 import { withRecommendedRetention } from './default-retention.ts';
-import { checkEndpoints } from './endpoints-of.ts';
+import { checkEndpoints, withAcceptedEndpoints } from './endpoints-of.ts';
 import { ConditionError } from './refusal.ts';
 import type { SecretGrants } from './secret-grants.ts';
 import { allows, storeIdentity, storeNameOf } from './store-of.ts';
@@ -158,7 +158,7 @@ export class BackupRegistrar {
   }
 
   async #resolveSpec(backup: EtcdBackup): Promise<ClusterSpec> {
-    const { api, settings } = this.#operator;
+    const { api, context, settings } = this.#operator;
     const { namespace } = backup.metadata;
     const store = this.#allowedStore(backup);
     if (store === undefined) {
@@ -176,7 +176,8 @@ export class BackupRegistrar {
       keysBySecret.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
       return keysBySecret.get(name);
     };
-    return await resolveCluster({ backup, store, settings: this.#endpointRules, keysOf });
+    const registered = await clusterSpecs(context.bus).get(clusterKey(clusterOfBackup(backup.metadata)));
+    return await resolveCluster({ backup, store, settings: this.#endpointRules(backup, registered?.value), keysOf });
   }
 
   async #withDefaultRetention(spec: ClusterSpec, { spec: { retention = {} } }: EtcdBackup): Promise<ClusterSpec> {
@@ -189,11 +190,11 @@ export class BackupRegistrar {
     });
   }
 
-  get #endpointRules() {
+  #endpointRules(backup: EtcdBackup, registered: ClusterSpec | undefined) {
     const { api, settings } = this.#operator;
     const hasNamespace = async (name: string): Promise<boolean> =>
       (await api.get(`/api/v1/namespaces/${encodeURIComponent(name)}`)) !== undefined;
-    return { ...settings, hasNamespace };
+    return withAcceptedEndpoints({ ...settings, hasNamespace }, backup, registered?.endpoints);
   }
 
   /** Registers the spec in NATS, and returns whether it had to be written. */
@@ -242,7 +243,7 @@ export class BackupRegistrar {
     );
     if (registered !== undefined && store !== undefined && allows(store, namespace)) {
       try {
-        await checkEndpoints(registered.endpoints, namespace, this.#endpointRules);
+        await checkEndpoints(registered.endpoints, namespace, this.#endpointRules(backup, registered));
         return true;
       } catch (error) {
         if (!(error instanceof ConditionError)) throw error;

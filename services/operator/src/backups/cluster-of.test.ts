@@ -11,9 +11,9 @@ const SECRETS: Record<string, string[]> = {
   root: ['password'],
 };
 
-function declare(spec: object, { namespace = 'shop', name = 'etcd', outside = true } = {}) {
+function declare(spec: object, { namespace = 'shop', name = 'etcd', outside = true, ofStore = {} } = {}) {
   const metadata = { namespace, name, uid: 'uid', resourceVersion: '1' };
-  const store = { provider: 'S3', bucket: 'backups', credentials: { secretName: 'store' } };
+  const store = { provider: 'S3', bucket: 'backups', credentials: { secretName: 'store' }, ...ofStore };
   return resolveCluster({
     backup: { metadata, spec: BACKUPS.spec.parse({ etcd: { service: { name: 'etcd' } }, ...spec }) } as EtcdBackup,
     store: { metadata: { ...metadata, namespace: 'etcd-ops' }, spec: STORES.spec.parse(store) } as EtcdStore,
@@ -54,6 +54,19 @@ test('every setting reaches the cluster', async () => {
     compaction: { keepMs: 5_400_000 },
     proof: { enabled: false },
   });
+});
+
+const ENCRYPTION = { recipients: ['age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla'] };
+
+test.for([
+  [{}, {}, {}],
+  [{ encrypt: false }, {}, { encrypt: false }],
+  [{}, { encrypt: false }, { encrypt: false }],
+  [{ encrypt: false }, { encryption: ENCRYPTION }, { encryption: ENCRYPTION }],
+  [{ encryption: ENCRYPTION }, { encrypt: false }, { encryption: ENCRYPTION }],
+] as const)('%j in a store with %j is backed up with %j', async ([spec, ofStore, expected]) => {
+  const { encrypt, encryption } = await declare(spec, { ofStore });
+  expect({ encrypt, encryption }).toEqual(expected);
 });
 
 test('names that a dash would join differ', async () => {

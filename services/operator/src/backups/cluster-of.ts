@@ -52,6 +52,8 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     store: storeSpecOf(store, settings.operatorNamespace),
     snapshots: { schedule, codec: compression, deltaPeriodMs: parseMs(deltaPeriod) },
     encryption: recipients.length === 0 ? undefined : { recipients },
+    // Keys always win, so a tenant cannot turn off the encryption of its store, nor a store that of its tenants.
+    encrypt: recipients.length === 0 ? (backup.spec.encrypt ?? store.spec.encrypt) : undefined,
     identityFile: encryption?.identity && (await fileOf(encryption.identity)),
     retention: retentionOf(retention),
     defrag: defrag && { ...defrag, enabled: true },

@@ -1,11 +1,35 @@
 import { isIP } from 'node:net';
 import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
+import { conditionIn } from '../control/conditions.ts';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { OperatorSettings } from '../settings.ts';
 import { ConditionError } from './refusal.ts';
 
 export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace' | 'operatorOutsideEndpoints'> {
   hasNamespace: (name: string) => Promise<boolean>;
+  /** The endpoints, as host and port, that stay allowed while `operatorOutsideEndpoints` is not set. */
+  acceptedAddresses?: readonly string[];
+}
+
+/**
+ * Returns the rules for an EtcdBackup whose endpoints the operator may have accepted before. Earlier versions allowed outside endpoints by
+ * default, and an upgrade must not stop those backups. Only an explicit setting revokes them.
+ */
+export function withAcceptedEndpoints<Rules extends EndpointRules>(
+  rules: Rules,
+  { metadata, spec, status }: EtcdBackup,
+  registered: readonly string[] = [],
+): Rules {
+  const accepted = conditionIn(status, 'Accepted');
+  // The status is the only evidence after NATS has lost its data. Tenants cannot write it.
+  const isSpecAccepted = accepted?.reason === 'Registered' && accepted.observedGeneration === metadata.generation;
+  const endpoints = [...registered, ...(isSpecAccepted ? (spec.etcd.endpoints ?? []) : [])];
+  return { ...rules, acceptedAddresses: endpoints.map(addressOf) };
+}
+
+/** Returns the host and the port of an endpoint. */
+function addressOf(endpoint: string): string {
+  return withoutIpv4Brackets(endpoint).replace(/^[a-z]+:\/\//i, '');
 }
 
 /** Captures the namespace in `<service>.<namespace>.svc`, which may have a pod name before it and the cluster domain after it. */
@@ -44,7 +68,10 @@ export async function resolveEndpoints(
 /** Throws a ConditionError for a URL that an EtcdBackup in this namespace is not allowed to use. */
 export async function checkEndpoints(urls: readonly string[], namespace: string, rules: EndpointRules): Promise<void> {
   if (namespace === rules.operatorNamespace) return;
-  for (const url of urls) await checkHost(new URL(url).hostname, namespace, rules);
+  for (const url of urls) {
+    const { operatorOutsideEndpoints = rules.acceptedAddresses?.includes(addressOf(url)) } = rules;
+    await checkHost(new URL(url).hostname, namespace, { ...rules, operatorOutsideEndpoints });
+  }
 }
 
 /**
@@ -73,9 +100,9 @@ async function checkHost(host: string, namespace: string, rules: EndpointRules):
   if (mayBeCompleted && lastLabel !== namespace && (await rules.hasNamespace(lastLabel))) {
     throw refuse(`would be looked up in the namespace ${lastLabel}. ${remedy}`);
   }
-  if (!rules.operatorOutsideEndpoints && !isService) {
+  if (rules.operatorOutsideEndpoints !== true && !isService) {
     throw refuse(
-      `is not a Service in this namespace, and this installation allows no other endpoints. Write <service>.${namespace}.svc.`,
+      `is not a Service in this namespace, and this installation allows no other endpoints. Write <service>.${namespace}.svc, or ask your administrator to set the Helm value operator.outsideEndpoints.`,
     );
   }
 }

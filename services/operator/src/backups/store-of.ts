@@ -25,7 +25,7 @@ export function storeSpecOf(
   { metadata: { namespace }, spec }: EtcdStore,
   operatorNamespace: string,
 ): ClusterSpec['store'] {
-  const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...location } = spec;
+  const { credentials, encryption: _encryption, encrypt: _encrypt, allowedNamespaces: _allowed, ...location } = spec;
   const { secretName } = credentials;
   // Without a Secret, the store uses the identity of the etcd-ops pods.
   if (secretName === undefined && namespace !== operatorNamespace) {

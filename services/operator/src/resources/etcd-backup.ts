@@ -200,6 +200,12 @@ const specSchema = z.object({
     })
     .optional()
     .describe('Encrypts the backups in the etcd-ops pods, before they are uploaded.'),
+  encrypt: z
+    .literal(false)
+    .optional()
+    .describe(
+      'Turns encryption off, unless this resource or its EtcdStore has public keys. Without this field, an encrypted repository stays encrypted with its recorded keys.',
+    ),
 });
 
 const statusSchema = z.object({

@@ -87,6 +87,12 @@ const specSchema = z
       })
       .optional()
       .describe('Encrypts all backups for this store in the etcd-ops pods, before they are uploaded.'),
+    encrypt: z
+      .literal(false)
+      .optional()
+      .describe(
+        'Turns encryption off for EtcdBackups that have no public keys. Without this field, an encrypted repository stays encrypted with its recorded keys.',
+      ),
     allowedNamespaces: z
       .array(textMatching(/^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$/, 63, 'write the name of a namespace, or * for all'))
       .max(2_000)
@@ -97,6 +103,7 @@ const specSchema = z
     rules(
       ["!has(self.forcePathStyle) || self.provider == 'S3'", 'forcePathStyle is allowed only with the provider S3'],
       ["!has(self.account) || self.provider == 'ABS'", 'account is allowed only with the provider ABS'],
+      ['!has(self.encrypt) || !has(self.encryption)', 'set either encryption or encrypt'],
     ),
   );
 
