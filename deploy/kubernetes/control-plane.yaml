@@ -2,7 +2,8 @@
 #
 #   1. Set the image, the bucket and its region, and the name of the cluster.
 #   2. Put the bucket's access keys in the Secret.
-#   3. kubectl apply -f control-plane.yaml
+#   3. Run `age-keygen -o key.txt`, and set its public key in --encryption-recipients. Keep key.txt safe, because restores need it.
+#   4. kubectl apply -f control-plane.yaml
 #
 # One pod backs up the whole cluster, and the pods on the other nodes are standbys. Failover to a standby is immediate after a clean
 # shutdown, and takes a few minutes after a node failure. Each pod's /readyz shows whether it is active or a standby.
@@ -54,6 +55,9 @@ spec:
             - --store-region=eu-central-1
             # For an S3 service other than Amazon S3, add: - --store-endpoint=https://s3.example.com
             - --cluster-name=kubernetes
+            # A new repository needs one of these two lines. With the second, the bucket receives all Secrets in plain text.
+            # - --encryption-recipients=age1...
+            # - --no-encrypt
             - --schedule=@daily
             - --enable-compression
             - --compression-policy=zstd
@@ -78,6 +82,8 @@ spec:
             - { name: ETCD_OPS_STATE_DIR, value: /state }
             - { name: ETCD_OPS_CACHE_DIR, value: /state/command-cache }
             - { name: ETCD_OPS_TEMP_DIR, value: /state }
+            # This variable is for the daemon. Backups to an existing repository continue without the choice.
+            - { name: ETCD_OPS_REQUIRE_ENCRYPTION_CHOICE, value: 'true' }
           startupProbe:
             { httpGet: { host: 127.0.0.1, port: 9379, path: /livez }, periodSeconds: 5, failureThreshold: 60 }
           livenessProbe:

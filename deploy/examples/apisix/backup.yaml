@@ -16,3 +16,5 @@ spec:
   # The chart enables etcd's automatic compaction, but only defragmentation frees the disk space.
   maintenance:
     defrag: { schedule: '0 3 * * 0' }
+  # Tasks and test restores need the private key of the store's backups. Remove this line if the backups are not encrypted.
+  encryption: { identity: { secretName: backup-key } }

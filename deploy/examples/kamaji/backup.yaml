@@ -20,7 +20,5 @@ spec:
   retention: { pointInTimeWindow: 7d, keepDaily: 30 }
   maintenance:
     defrag: { schedule: '0 3 * * 0' }
-  # The backups contain the Secrets of all tenants. To encrypt them, generate a key with `age-keygen` and uncomment these lines:
-  # encryption:
-  #   recipients: [age1...]
-  #   identity: { secretName: backup-key, key: identity }
+  # Tasks and test restores need the private key of the store's backups. Remove this line if the backups are not encrypted.
+  encryption: { identity: { secretName: backup-key } }

@@ -17,3 +17,5 @@ spec:
   retention: { pointInTimeWindow: 2d, keepDaily: 7 }
   maintenance:
     defrag: { schedule: '0 3 * * 0' }
+  # Tasks and test restores need the private key of the store's backups. Remove this line if the backups are not encrypted.
+  encryption: { identity: { secretName: backup-key } }

@@ -16,3 +16,5 @@ spec:
     # This etcd has no automatic compaction, so etcd-ops compacts its history.
     compaction: { keep: 1h }
     defrag: { schedule: '0 3 * * 0' }
+  # Tasks and test restores need the private key of the store's backups. Remove this line if the backups are not encrypted.
+  encryption: { identity: { secretName: backup-key } }

@@ -25,5 +25,5 @@ spec:
       store: { name: production }
       # This is <namespace>_<name> of production's EtcdBackup.
       repository: shop_etcd
-      # Encrypted backups need their private key.
-      # identity: { secretName: backup-key }
+      # This Secret contains the private key. Remove the line if the backups are not encrypted.
+      identity: { secretName: backup-key }

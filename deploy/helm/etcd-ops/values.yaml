@@ -1,8 +1,10 @@
 # This chart has two uses, which you can combine (docs/operations/helm.md):
 # - A fleet: NATS and the services that back up and maintain any number of etcd clusters.
-#     helm install etcd-ops ... --namespace etcd-ops --create-namespace --set store.bucket=... --set store.existingSecret=...
+#     helm install etcd-ops ... --namespace etcd-ops --create-namespace --set store.bucket=... --set store.existingSecret=... \
+#       --set 'store.recipients={age1...}'
 # - controlPlane: a DaemonSet that backs up the etcd of this kubeadm cluster from its control-plane nodes.
-#     helm install etcd-ops ... --namespace kube-system --set controlPlane.flags.bucket=... --set controlPlane.store.existingSecret=...
+#     helm install etcd-ops ... --namespace kube-system --set controlPlane.flags.bucket=... --set controlPlane.store.existingSecret=... \
+#       --set controlPlane.flags.encryption-recipients=age1...
 
 image:
   repository: registry.example.com/etcd-ops
@@ -35,6 +37,10 @@ envFromSecret: ''
 # An EtcdBackup without a retention policy uses the preset only if it has no earlier backups.
 preset: none
 
+# The chart requires public keys, in store.recipients for a fleet and in controlPlane.flags.encryption-recipients for the DaemonSet.
+# Set this to true to allow unencrypted backups instead. It turns nothing off: backups that have keys stay encrypted.
+allowUnencrypted: false
+
 # The backup store of the fleet. If the operator is enabled, these values create the EtcdStore `default`. You can add any other field of an
 # EtcdStore here, such as provider (default: S3).
 store:
@@ -61,6 +67,8 @@ store:
   podIdentity: false
   # The public age keys with which all backups are encrypted, such as [age1...].
   recipients: []
+  # Stops encrypting the backups of clusters that have no keys of their own, even if their repositories are encrypted.
+  # encrypt: false
   # The namespaces whose EtcdBackups may use this store. Each EtcdBackup can access only its own backups.
   allowedNamespaces: ['*']
 
@@ -73,6 +81,7 @@ controlPlane:
     bucket: etcd-backups
     store-region: eu-central-1
     cluster-name: kubernetes
+    # encryption-recipients: age1...
   store:
     # The name of a Secret with accessKeyID and secretAccessKey. If it is empty, the chart creates a Secret from the values below.
     existingSecret: ''
@@ -106,7 +115,10 @@ fleet:
     # Whether the chart installs NATS. The default is true if url is empty. As an exception, fleet.enabled=true without store.bucket uses an
     # existing NATS at nats://nats.nats.svc:4222.
     # bundled: true
-    # The name of a Secret that enables TLS for NATS. The services trust its ca.crt. The bundled NATS also uses its tls.crt and tls.key, as
+    # Whether the bundled NATS uses TLS, with a certificate that it creates in the Secret nats-certificate. The default is true, but
+    # `helm upgrade` asks for this value if the release has no TLS yet.
+    # tls: true
+    # The name of a Secret with your own certificate. The services trust its ca.crt. The bundled NATS also uses its tls.crt and tls.key, as
     # both server and client certificate. The certificate must be valid for nats.NAMESPACE.svc and *.nats-nodes.NAMESPACE.svc.
     tlsSecret: ''
     # The number of replicas of each stream, which is also the number of bundled NATS nodes: 1, 3 or 5. The default is 3, or 1 for the
@@ -182,8 +194,9 @@ operator: {}
   # resources: { limits: { memory: 384Mi } }
   # The temporary disk space in which the operator decompresses one full snapshot, to check the passwords for a restore.
   # spoolSize: 9Gi
-  # If this is false, an EtcdBackup can refer only to Services in its own namespace, and not to IP addresses or external hosts.
-  # outsideEndpoints: true
+  # Whether an EtcdBackup may refer to IP addresses and external hosts, and not only to Services in its own namespace. The default is
+  # false. Endpoints that are already backed up stay allowed until you set false yourself.
+  # outsideEndpoints: false
   # The namespaces that the operator manages and has permissions in, in addition to its own. They must exist. The default is all namespaces.
   # namespaces: [shop, billing]
 

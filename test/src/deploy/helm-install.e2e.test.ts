@@ -51,7 +51,9 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     };
     // It enforces the strictest pod security, so the controllers create only pods that meet it.
     await kubectl('apply', '-f', join(DEPLOY, 'kubernetes', 'namespace.yaml'));
-    await install(namespace, { store });
+    await expect(install(namespace, { store })).rejects.toThrow(/Encryption: [^]*--set allowUnencrypted=true/);
+    const plain = { store, allowUnencrypted: true };
+    await install(namespace, plain);
     const declared = await kubectl('-n', namespace, 'get', 'etcdstore', 'default', '--output=jsonpath={.spec}');
     expect(JSON.parse(declared)).toMatchObject({ endpoint: s3.endpoint, credentials: { secretName: 'store' } });
 
@@ -65,8 +67,10 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     const services = await Promise.all(Object.entries(SERVICES).map(([name, count]) => run(name, count)));
     for (const service of services) await service.untilReady();
     const operator = join(pods.secretFolder(namespace, 'nats-operator'), 'user.nk');
+    const generatedCa = join(pods.secretFolder(namespace, 'nats-certificate'), 'ca.crt');
     for (const { address } of nodes) {
-      const listed = await runCli(['cluster', 'list', `--nats=nats://${address}:4222`, `--nats-nkey=${operator}`]);
+      const list = ['cluster', 'list', `--nats=nats://${address}:4222`, `--nats-nkey=${operator}`];
+      const listed = await runCli([...list, `--nats-cacert=${generatedCa}`]);
       expect(listed.stderr).not.toMatch(/authoriz/i);
       expect(listed.exitCode, listed.stderr).toBe(0);
     }
@@ -74,11 +78,11 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     const asNats = `--as=system:serviceaccount:${namespace}:nats`;
     await expect(kubectl(asNats, '-n', namespace, 'get', 'secret', 'store')).rejects.toThrow(/forbidden/);
     await expect(kubectl(asNats, '-n', namespace, 'create', 'secret', 'generic', 'other')).rejects.toThrow(/forbidden/);
-    await expect(install(namespace, { store, fleet: { profile: 'small' } })).rejects.toThrow(
+    await expect(install(namespace, { ...plain, fleet: { profile: 'small' } })).rejects.toThrow(
       /cannot be changed from 3 to 1/,
     );
 
-    // An upgrade to one pod, with a first cluster and with TLS for NATS; every pod is replaced.
+    // An upgrade to one pod, with a first cluster and with the user's own certificate; every pod is replaced.
     await Promise.all([...services, ...nodes].map((pod) => pod.kill()));
     await kubectl('-n', namespace, 'delete', 'job', '--all', '--cascade=foreground');
     const cluster = {
@@ -92,10 +96,10 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     const files = [`--from-file=ca.crt=${caFile}`, `--from-file=tls.crt=${certFile}`, `--from-file=tls.key=${keyFile}`];
     await kubectl('-n', namespace, 'create', 'secret', 'generic', 'certificate', ...files);
     await install(namespace, {
-      store,
+      ...plain,
       fleet: { profile: 'small', nats: { replicas: 3, tlsSecret: 'certificate' }, config: { clusters: [cluster] } },
     });
-    // As the manual says: nodes with and without TLS cannot join each other.
+    // As the manual says: nodes with different CAs cannot join each other.
     const isSeen = '--for=jsonpath={.status.observedGeneration}=2';
     await kubectl('-n', namespace, 'wait', 'statefulset/nats', isSeen, '--timeout=3m');
     await kubectl('-n', namespace, 'delete', 'pod', '-l', 'app.kubernetes.io/component=nats', '--ignore-not-found');
@@ -145,7 +149,8 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     const { 'nats-watcher': deleted, ...kept } = await keysIn(namespace);
     await kubectl('-n', namespace, 'delete', 'secret', 'nats-watcher');
 
-    await install(namespace, { store: { bucket: 'backups', podIdentity: true }, fleet: { profile: 'small' } });
+    const store = { bucket: 'backups', podIdentity: true };
+    await install(namespace, { store, allowUnencrypted: true, fleet: { profile: 'small' } });
     await using pods = new PodRunner(kubernetes, join(scratch, 'pods'));
     await (await pods.run((await pods.podsOf(namespace, 'nats'))[0]!)).untilReady();
     const { 'nats-watcher': created, ...others } = await keysIn(namespace);
@@ -153,6 +158,25 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     expect(created).toHaveProperty(['user.nk']);
     expect(created).not.toEqual(deleted);
     await (await pods.run((await pods.podsOf(namespace, 'apply'))[0]!)).untilComplete();
+  });
+
+  test('an upgrade asks for the choices that a release has not made, and changes nothing until then', async () => {
+    const { kubectl, helm, install } = clients;
+    const namespace = 'upgraded';
+    await kubectl('create', 'namespace', namespace);
+    await kubectl('delete', 'clusterroles,clusterrolebindings', '-l', 'app.kubernetes.io/part-of=etcd-ops');
+    const values = { store: { bucket: 'backups', podIdentity: true }, allowUnencrypted: true };
+    await install(namespace, values);
+    await install(namespace, values);
+
+    // These were the defaults of 0.11.
+    const earlier = { fleet: { nats: { tls: false } }, operator: { outsideEndpoints: true } };
+    expect(await install(namespace, { ...values, ...earlier })).toContain('WARNING: NATS does not use TLS');
+    const manifest = await helm('get', 'manifest', 'etcd-ops', '--namespace', namespace);
+    await expect(install(namespace, values)).rejects.toThrow(/fleet.nats.tls=true[^]*operator.outsideEndpoints=false/);
+    expect(await helm('get', 'manifest', 'etcd-ops', '--namespace', namespace)).toBe(manifest);
+    const chosen = { fleet: { nats: { tls: true } }, operator: { outsideEndpoints: false } };
+    expect(await install(namespace, { ...values, ...chosen })).toContain('NATS uses TLS');
   });
 
   test('the examples follow the CRDs, and each task but the rehearsal names the backup beside it', async () => {

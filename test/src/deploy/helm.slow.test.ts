@@ -39,9 +39,10 @@ const NO_HELM = skipFor(
 const scratch = tempDir();
 afterAll(() => scratch.remove());
 
+/** Runs Helm. Unless the values say otherwise, they allow unencrypted backups. */
 const run = (command: string[], values: object) => {
   const file = scratch.file('values.yaml');
-  writeFileSync(file, JSON.stringify(values));
+  writeFileSync(file, JSON.stringify({ allowUnencrypted: true, ...values }));
   const { status, stdout, stderr } = spawnSync(
     helm!,
     [...command, CHART, '--kube-version', '1.36.3', '--namespace', 'mine', '--values', file],
@@ -63,10 +64,12 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   const linted = run(['lint', '--strict'], { controlPlane: { store: keys } });
   expect(linted.status, linted.stdout + linted.stderr).toBe(0);
 
-  const [secret, daemonSet, ...others] = render({ controlPlane: { store: keys } });
+  const flags = { 'encryption-recipients': 'age1a' };
+  const [secret, daemonSet, ...others] = render({ allowUnencrypted: false, controlPlane: { store: keys, flags } });
   expect(others).toEqual([]);
   expect(secret).toMatchObject({ kind: 'Secret', metadata: { namespace: 'mine' }, stringData: keys });
   const [, original] = manifest('control-plane');
+  original!.spec.template.spec.containers[0]!.args.push('--encryption-recipients=age1a');
   expect(podOf(daemonSet!)).toEqual(podOf(original!));
 
   const [bounded] = render({
@@ -75,7 +78,9 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(podOf(bounded!).containers[0]!.args).toContain('--min-chunk-size=5242880');
   expect(podOf(bounded!).volumes).toContainEqual({ name: 'store', secret: { secretName: 'mine' } });
 
-  const argsWith = (flags: object) => podOf(render({ controlPlane: { store: keys, flags } })[1]!).containers[0]!.args;
+  const argsWith = (more: object) =>
+    podOf(render({ controlPlane: { store: keys, flags: more } })[1]!).containers[0]!.args;
+  expect(argsWith({ 'no-encrypt': true })).toContain('--no-encrypt');
   expect(argsWith({ 'keep-daily': 30 })).toContain('--delta-retention=with-base');
   expect(argsWith({ 'keep-daily': 30, 'point-in-time-window': '3d' }).join()).not.toMatch(/with-base|10d/);
 
@@ -259,7 +264,7 @@ test('the small profile has one pod, in which each service keeps its own user, p
   const mounts = containers.flatMap(({ volumeMounts }) => volumeMounts as { name: string }[]).map(({ name }) => name);
   expect(new Set(mounts)).toEqual(new Set(volumes.map(({ name }) => name)));
   const shared = mounts.filter((name, index) => mounts.indexOf(name) !== index);
-  expect(new Set(shared)).toEqual(new Set(['etcd', 'token']));
+  expect(new Set(shared)).toEqual(new Set(['etcd', 'nats-ca', 'token']));
   expect(mounts).not.toContain('store');
   const scraped = JSON.stringify([named('metrics').spec, objects.find(({ kind }) => kind === 'ServiceMonitor')!.spec]);
   expect(scraped.match(/"port":"http-5"|"targetPort":"http-5"/g)).toHaveLength(2);
@@ -447,6 +452,70 @@ test("one service's limit of ephemeral storage does not become that of the small
       resources: { limits: { 'ephemeral-storage': '64Gi', memory: '3Gi' }, requests: { 'ephemeral-storage': '0' } },
     },
   });
+});
+
+const STORE = { bucket: 'backups', existingSecret: 'mine' };
+const CONTROL_PLANE = { store: { existingSecret: 'mine' } };
+const PROD = { name: 'prod', endpoints: ['10.0.0.1:2379'] };
+const ENCRYPTION = { recipients: ['age1a'] };
+
+test.for([
+  [{ store: STORE }, "'store.recipients={age1...}'"],
+  [{ store: STORE, fleet: { config: { defaults: { encryption: ENCRYPTION } } } }, "'store.recipients={age1...}'"],
+  [{ store: STORE, operator: { enabled: false } }, "'store.recipients={age1...}'"],
+  [{ controlPlane: CONTROL_PLANE }, 'controlPlane.flags.encryption-recipients=age1...'],
+  [
+    { store: { ...STORE, ...ENCRYPTION }, controlPlane: CONTROL_PLANE },
+    'controlPlane.flags.encryption-recipients=age1...',
+  ],
+  [
+    { operator: { enabled: true }, fleet: { config: { clusters: [{ ...PROD, encryption: ENCRYPTION }, PROD] } } },
+    "'fleet.config.defaults.encryption.recipients={age1...}'",
+  ],
+  [{ operator: { enabled: true }, fleet: { config: { clusters: [{ ...PROD, encryption: ENCRYPTION }] } } }, undefined],
+  [{ store: { ...STORE, ...ENCRYPTION } }, undefined],
+  [{ store: { ...STORE, encrypt: false } }, undefined],
+  [{ controlPlane: { ...CONTROL_PLANE, flags: { 'no-encrypt': true } } }, undefined],
+] as const)('%j needs the public keys in %s', NO_HELM, ([values, wanted]) => {
+  const { status, stderr } = run(['template'], { ...values, allowUnencrypted: false });
+  expect(/^ {2}--set (\S+age1\S+)$/m.exec(stderr)?.[1]).toBe(wanted);
+  expect(status === 0, stderr).toBe(wanted === undefined);
+});
+
+test('allowing unencrypted backups turns no encryption off, but store.encrypt does', NO_HELM, () => {
+  const allowed = JSON.stringify(render({ store: STORE, controlPlane: CONTROL_PLANE }));
+  expect(allowed).toContain('"ETCD_OPS_REQUIRE_ENCRYPTION_CHOICE","value":"false"');
+  expect(allowed).not.toMatch(/encrypt\b/i);
+  const off = render({ store: { ...STORE, encrypt: false } });
+  expect(off.find(({ kind }) => kind === 'EtcdStore')!.spec).toMatchObject({ encrypt: false });
+  const [file] = off.flatMap(({ data }) => data?.['clusters.yaml'] ?? []);
+  expect(objectsIn(file!)).toMatchObject([{ defaults: { encrypt: false } }]);
+});
+
+test.for([
+  [{}, 'nats-certificate', true],
+  [{ tlsSecret: 'own' }, 'own', false],
+  [{ tls: false }, undefined, false],
+  [{ url: 'nats://own:4222' }, undefined, false],
+] as const)(
+  'with fleet.nats %j, every client of NATS trusts the Secret %s',
+  NO_HELM,
+  ([nats, secretName, isCreated]) => {
+    const objects = render({ store: STORE, fleet: { nats, console: { enabled: true } } });
+    const trusted = objects
+      .filter(({ kind }) => /Deployment|Job/.test(kind))
+      .map((object) => podOf(object).volumes.find(({ name }) => name === 'nats-ca')?.secret);
+    const wanted = secretName && { secretName, items: [{ key: 'ca.crt', path: 'ca.crt' }] };
+    expect(trusted).toEqual(Array.from({ length: 10 }, () => wanted));
+    expect(JSON.stringify(objects).includes('--tls-hosts=')).toBe(isCreated);
+  },
+);
+
+test('an upgrade that cannot see its release asks for all choices at once', NO_HELM, () => {
+  const { stderr } = run(['template', '--is-upgrade'], { store: STORE, allowUnencrypted: false });
+  expect(stderr).toMatch(/allowUnencrypted=true[^]*fleet.nats.tls=true[^]*operator.outsideEndpoints=false/);
+  const chosen = { store: STORE, fleet: { nats: { tls: false } }, operator: { outsideEndpoints: false } };
+  expect(run(['template', '--is-upgrade'], chosen).status).toBe(0);
 });
 
 /** A pod without what a release sets itself. */

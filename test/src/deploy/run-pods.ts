@@ -30,7 +30,8 @@ const OF_IMAGE = {
 const READ_ONLY = ['/state', '/spool', '/tmp'].map((path) => [path, `/dev/null${path}`] as const);
 
 interface Probe {
-  httpGet: { path: string; port: number | string };
+  /** Absent if the probe runs a command, which needs a real node. */
+  httpGet?: { path: string; port: number | string };
 }
 interface Variable {
   name: string;
@@ -322,7 +323,7 @@ function withNames(text: string, names: ReadonlyMap<string, string>): string {
 async function adaptNatsFiles(folders: ReadonlyMap<string, string>, address: string): Promise<void> {
   const folder = folders.get('config');
   if (folder === undefined) return;
-  for (const name of await readdir(folder)) {
+  for (const name of (await readdir(folder)).filter((file) => file.endsWith('.conf'))) {
     const path = join(folder, name);
     const text = (await readFile(path, 'utf8')).replaceAll('"0.0.0.0:', `"${address}:`);
     const stored = text.replace('"/data"', JSON.stringify(folders.get('data')));
@@ -338,8 +339,11 @@ async function completion(container: GuardedProcess): Promise<string> {
 }
 
 async function untilProbesPass(container: Container, running: GuardedProcess, address: string): Promise<void> {
-  for (const probe of [container.startupProbe, container.readinessProbe, container.livenessProbe]) {
-    if (probe === undefined) continue;
+  // For a NATS node that finds no node of another kind, the startup probe's command is this request.
+  const isNatsNode = container.name === 'nats' && container.startupProbe?.httpGet === undefined;
+  const startupProbe = isNatsNode ? { httpGet: { path: '/healthz', port: 'monitor' } } : container.startupProbe;
+  for (const probe of [startupProbe, container.readinessProbe, container.livenessProbe]) {
+    if (probe?.httpGet === undefined) continue;
     const { path, port } = probe.httpGet;
     const number = container.ports?.find(({ name }) => name === port)?.containerPort ?? port;
     await eventually(async () => {

@@ -74,7 +74,14 @@ export class InstalledChart implements AsyncDisposable {
       secretAccessKey: ACCOUNT.secretAccessKey,
     };
     await this.clients.kubectl('apply', '-f', join(DEPLOY, 'kubernetes', 'namespace.yaml'));
-    await this.clients.install(OWN_NAMESPACE, { store, preset, fleet: { nats: { replicas: 1 } } });
+    await this.clients.install(OWN_NAMESPACE, {
+      store,
+      preset,
+      allowUnencrypted: true,
+      fleet: { nats: { replicas: 1 } },
+      // The tests' etcd servers listen on loopback addresses.
+      operator: { outsideEndpoints: true },
+    });
     this.nats = await this.#run('nats', 1);
     await this.nats.untilReady();
     await (await this.#run('apply', 1)).untilComplete();

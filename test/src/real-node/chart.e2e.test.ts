@@ -50,6 +50,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
   const billingBackup = (etcd: object) =>
     manifest('EtcdBackup', 'etcd', {
       etcd: { ...etcd, tls: { secretName: 'etcd-tls' }, auth: { password: { secretName: 'etcd-root' } } },
+      encryption: { identity: { secretName: 'backup-key' } },
     });
   const secretGrants = (namespace: string) =>
     node.shell(`kubectl -n ${namespace} get roles,rolebindings -l etcd-ops.io/secrets-for -o name`);
@@ -116,7 +117,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
         ({ phase, message = '' }) => phase === 'AwaitingApproval' || message.includes('allowOtherCluster'),
       );
       const before = await platform.put('shop', '/orders/1000', 'before');
-      await platform.upgrade();
+      await platform.upgrade('--set fleet.nats.tls=true --set operator.outsideEndpoints=false');
 
       const { restorable } = await platform.untilStored('shop', await platform.put('shop', '/orders/1000', 'after'));
       expect(restorable!.timeline).toBe(1);

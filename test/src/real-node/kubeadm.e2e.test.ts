@@ -79,6 +79,7 @@ describe('a control plane of kubeadm', { ...skipFor(MISSING), timeout: NODE_TIME
       'accessKeyID: CHANGE-ME': `accessKeyID: ${key('accessKeyID')}`,
       'secretAccessKey: CHANGE-ME': `secretAccessKey: ${key('secretAccessKey')}`,
       '# For an S3 service other than Amazon S3, add: - --store-endpoint=https://s3.example.com': `- --store-endpoint=${STORE.endpoint}`,
+      '# - --no-encrypt': '- --no-encrypt',
       '# - --with-files': '- --with-files',
       '# - --files-recipients=age1...': `- --files-recipients=${await identityToRecipient(identity)}`,
       '# - { name: kubernetes, mountPath': '- { name: kubernetes, mountPath',

@@ -1,5 +1,6 @@
 import { eventually } from '@etcd-ops/test-kit';
-import { pathOf, type Status } from '../operator/installed-chart.ts';
+import { AGE_KEY } from '../fixture/index.ts';
+import { pathOf, secret, type Status } from '../operator/installed-chart.ts';
 import { commandOf, filledIn } from './manual-commands.ts';
 import { STORE, type RealNode } from './start-node.ts';
 
@@ -37,7 +38,8 @@ export class Platform {
     const command = filledIn(commandOf('helm', 'helm install'), { [CHART]: `"$CHECKOUT"/${CHART}` });
     // The chart of 0.3 has no preset.
     const known = checkout === '.' ? command : command.replace('--set preset=recommended ', '');
-    await this.node.shell(`${known} ${flags}`, { variables: { ENDPOINT: STORE.endpoint, CHECKOUT: checkout } });
+    const variables = { ENDPOINT: STORE.endpoint, PUBLIC_KEY: AGE_KEY.recipient, CHECKOUT: checkout };
+    await this.node.shell(`${known} ${flags}`, { variables });
     await this.helm('kubectl -n etcd-ops wait deployment');
     await this.helm('kubectl -n etcd-ops wait etcdstore');
   }
@@ -48,12 +50,13 @@ export class Platform {
     await this.helm('helm upgrade etcd-ops', `--wait --timeout=15m ${flags}`);
   }
 
-  /** Creates a namespace with the level `restricted`, and a user `<namespace>-team` who may edit it. */
+  /** Creates a namespace with the level `restricted`, a user `<namespace>-team` who may edit it, and the private key. */
   async addTenant(namespace: string): Promise<void> {
     await this.node.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: RESTRICTED } });
     await this.node.shell(
       `kubectl -n ${namespace} create rolebinding team --clusterrole=edit --user=${namespace}-team --dry-run=client -o json | kubectl apply -f -`,
     );
+    await this.apply(namespace, secret('backup-key', { identity: AGE_KEY.identity }));
   }
 
   /** Applies objects with the tenant's permissions. */

@@ -1,5 +1,6 @@
 // Others who use the bucket of the chart: a reader, and a second fleet.
 import { globSync } from 'node:fs';
+import { AGE_KEY } from '../fixture/index.ts';
 import { commandOf, filledIn } from './manual-commands.ts';
 import { STORE, type RealNode } from './start-node.ts';
 
@@ -38,7 +39,7 @@ export async function installSecondFleet(node: RealNode, repositories: Record<st
   await node.shell(
     `kubectl -n second create secret generic bucket --from-file=${STORE.keys} --dry-run=client -o json | kubectl apply -f -
     ${install} --force-conflicts --skip-crds --values=- --wait --timeout=10m`,
-    { input: JSON.stringify(values), variables: { ENDPOINT: STORE.endpoint } },
+    { input: JSON.stringify(values), variables: { ENDPOINT: STORE.endpoint, PUBLIC_KEY: AGE_KEY.recipient } },
   );
 }
 

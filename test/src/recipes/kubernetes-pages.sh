@@ -91,4 +91,6 @@ show kubernetes 0 'kubectl apply -f deploy/kubernetes/control-plane.yaml'
 kubectl delete -f deploy/kubernetes/control-plane.yaml --wait=false >kubectl.log
 echo key >accessKeyID && echo secret >secretAccessKey
 show kubernetes 0 'kubectl -n kube-system create secret generic etcd-ops-store --from-file=accessKeyID --from-file=secretAccessKey'
-show kubernetes 0 'helm install etcd-ops deploy/helm/etcd-ops --namespace kube-system --set image.repository=registry.example.com/etcd-ops --set preset=recommended --set controlPlane.flags.bucket=etcd-backups --set controlPlane.store.existingSecret=etcd-ops-store'
+age-keygen -o helm-key.txt 2>keygen.log
+export PUBLIC_KEY=$(age-keygen -y helm-key.txt)
+show kubernetes 0 'helm install etcd-ops deploy/helm/etcd-ops --namespace kube-system --set image.repository=registry.example.com/etcd-ops --set preset=recommended --set controlPlane.flags.bucket=etcd-backups --set controlPlane.store.existingSecret=etcd-ops-store --set controlPlane.flags.encryption-recipients=$PUBLIC_KEY'

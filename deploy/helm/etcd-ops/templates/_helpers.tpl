@@ -63,7 +63,14 @@ Returns the settings that follow from the values, as YAML. `store.bucket` change
 {{- $isControlPlane := or (not (or $hasStore $wantsOperator)) (not (empty (or $ownKeys.existingSecret $ownKeys.accessKeyID $ownKeys.storageKey $ownKeys.sasToken $ownKeys.serviceAccountKey))) }}
 {{- $isSmall := eq (default "" $fleet.profile) "small" }}
 {{- if and $isBundled $nats.url }}{{ fail "fleet.nats: url and bundled cannot both be set; set url to use your own NATS, or bundled to install one" }}{{ end }}
-{{- $ofChart := list "existingSecret" "accessKeyID" "secretAccessKey" "storageKey" "sasToken" "serviceAccountKey" "podIdentity" "allowedNamespaces" "recipients" }}
+{{- $hasTlsChoice := hasKey $nats "tls" }}
+{{- if and $nats.tlsSecret $hasTlsChoice (not $nats.tls) }}{{ fail "fleet.nats: tlsSecret enables TLS, but tls is false; remove one of them" }}{{ end }}
+{{- if and $isFleet $nats.tls (not $isBundled) (not $nats.tlsSecret) }}
+{{- fail "fleet.nats.tls: the chart creates a certificate only for the NATS that it installs; for your own NATS, use a tls:// url, and put a private CA in tlsSecret" }}
+{{- end }}
+{{- $createsCertificate := and $isBundled (not $nats.tlsSecret) (dig "tls" true $nats) }}
+{{- if and $store.recipients (hasKey $store "encrypt") }}{{ fail "store: set either recipients or encrypt" }}{{ end }}
+{{- $ofChart := list "existingSecret" "accessKeyID" "secretAccessKey" "storageKey" "sasToken" "serviceAccountKey" "podIdentity" "allowedNamespaces" "recipients" "encrypt" }}
 {{- $spec := dict }}
 {{- range $name, $value := $store }}
 {{- if and (not (has $name $ofChart)) (ne (toString $value) "") }}{{ $_ := set $spec $name $value }}{{ end }}
@@ -89,7 +96,8 @@ operator: {{ and $isFleet $wantsOperator }}
 small: {{ $isSmall }}
 bundledNats: {{ $isBundled }}
 natsUrl: {{ $natsUrl | quote }}
-natsTlsSecret: {{ default "" $nats.tlsSecret | quote }}
+createsCertificate: {{ $createsCertificate }}
+natsTlsSecret: {{ ternary "nats-certificate" (default "" $nats.tlsSecret) $createsCertificate | quote }}
 natsReplicas: {{ $nats.replicas | default (ternary 1 3 (and $isSmall $isBundled)) }}
 networkPolicies: {{ dig "networkPolicies" "enabled" true $fleet }}
 store: {{ toJson $spec }}

@@ -27,7 +27,9 @@
 {{- end }}
 {{- range $name, $value := $values.flags }}
 {{- /* Helm reads numbers in a values file as floats, so without this conversion 5242880 would become 5.24288e+06. */}}
-{{- $args = append $args (printf "--%s=%v" $name (ternary (int64 $value) $value (kindIs "float64" $value))) }}
+{{- $arg := printf "--%s=%v" $name (ternary (int64 $value) $value (kindIs "float64" $value)) }}
+{{- /* A flag such as --no-encrypt takes no value. */}}
+{{- $args = append $args (regexReplaceAll "^(--no-[a-z-]+)=true$" $arg "${1}") }}
 {{- end }}
 {{- with $values.files.paths }}
 {{- $args = append $args (printf "--with-files=%s" (join "," .)) }}
@@ -39,6 +41,10 @@
 {{- end }}
 {{- end }}
 {{- $_ := set $container "args" $args }}
+{{- /* This value only lifts the requirement. --no-encrypt would also turn off the encryption of a repository that has keys. */}}
+{{- if $top.Values.allowUnencrypted }}
+{{- range $container.env }}{{ if eq .name "ETCD_OPS_REQUIRE_ENCRYPTION_CHOICE" }}{{ $_ := set . "value" "false" }}{{ end }}{{ end }}
+{{- end }}
 {{- with $values.flags.http }}
 {{- $port := regexFind ":[1-9][0-9]*$" (toString .) | trimPrefix ":" | required "controlPlane.flags.http: the probes need host:port with a fixed port, such as 127.0.0.1:9379" }}
 {{- $host := trimSuffix (printf ":%s" $port) . | trimAll "[]" }}

@@ -19,6 +19,7 @@
 {{- if and $settings.store (dig "defaults" "store" dict $config) }}{{ fail "the store is configured twice; set either store or fleet.config.defaults.store" }}{{ end }}
 {{- with $settings.store }}{{ $config = merge $config (dict "defaults" (dict "store" .)) }}{{ end }}
 {{- with dig "recipients" list (default dict .Values.store) }}{{ $config = merge $config (dict "defaults" (dict "encryption" (dict "recipients" .))) }}{{ end }}
+{{- if hasKey (default dict .Values.store) "encrypt" }}{{ $_ := set $config "defaults" (set (default dict $config.defaults) "encrypt" false) }}{{ end }}
 {{- /* NATS reserves this much disk space for each cluster. The operator's resources have the same default. */}}
 {{- if $settings.bundledNats }}{{ $config = merge $config (dict "defaults" (dict "eventBytesMax" "256MiB")) }}{{ end }}
 {{- $clusters := toYaml $config }}

@@ -9,6 +9,7 @@
 {{- if and $running (ne $running $count) }}
 {{- fail (printf "fleet.nats.replicas: the number of NATS nodes cannot be changed from %d to %d in place; see the chart's README.md" $running $count) }}
 {{- end }}
+{{- $ownTlsSecret := ternary "" $settings.natsTlsSecret $settings.createsCertificate }}
 {{- $nodes := list }}
 {{- range until $count }}{{ $nodes = append $nodes (printf "nats-%d=nats-%d.nats-nodes.%s.svc" . . $namespace) }}{{ end }}
 apiVersion: v1
@@ -108,8 +109,8 @@ spec:
           labelSelector:
             matchLabels: { {{ $selector }} }
       initContainers:
-        # This container creates missing NATS keys, and writes the permissions of this version. Helm does not manage the keys, so upgrades
-        # never change them.
+        # This container creates missing NATS keys and the certificate, and writes the permissions of this version. Helm does not manage
+        # these Secrets, so upgrades never change them.
         - name: keys
           image: {{ include "etcd-ops.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -120,7 +121,10 @@ spec:
             # This limit may exceed the volume. Each cluster reserves disk space for a long outage of the store, but few clusters use it.
             - --max-file-store=1TiB
             - --secrets-namespace={{ $namespace }}
-            {{- if $settings.natsTlsSecret }}
+            {{- if $settings.createsCertificate }}
+            # The wildcard keeps the certificate valid for another number of nodes.
+            - --tls-hosts=nats.{{ $namespace }}.svc,nats.{{ $namespace }}.svc.cluster.local,*.nats-nodes.{{ $namespace }}.svc
+            {{- else if $ownTlsSecret }}
             - --tls-ca=/tls/ca.crt
             - --tls-cert=/tls/tls.crt
             - --tls-key=/tls/tls.key
@@ -158,10 +162,19 @@ spec:
             - { name: client, containerPort: 4222 }
             - { name: routes, containerPort: 6222 }
             - { name: monitor, containerPort: 8222 }
-          # Plain /healthz succeeds only when all streams of this node are current, so a rolling upgrade waits for that before the next
-          # node.
-          startupProbe: { httpGet: { path: /healthz, port: monitor }, periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 300 }
-          readinessProbe: { httpGet: { path: '/healthz?js-server-only=true', port: monitor }, periodSeconds: 5, timeoutSeconds: 5 }
+          startupProbe:
+            {{- if gt $count 1 }}
+            {{- $hasTls := not (empty $settings.natsTlsSecret) }}
+            {{- $script := regexReplaceAll "(?m)^#.*\n" (.Files.Get "files/nats-started.sh") "" }}
+            exec: { command: {{ list "bash" "-c" $script "nats-started" (printf "nats-0.nats-nodes.%s.svc" $namespace) (toString $hasTls) | toJson }} }
+            {{- else }}
+            httpGet: { path: /healthz, port: monitor }
+            {{- end }}
+            periodSeconds: 3
+            timeoutSeconds: 5
+            failureThreshold: 300
+          # In nats-server 2.10, js-server-only needs a leader (healthz in server/monitor.go), so it would block a rollout that changes TLS.
+          readinessProbe: { httpGet: { path: '/healthz?js-enabled-only=true', port: monitor }, periodSeconds: 5, timeoutSeconds: 5 }
           livenessProbe:
             { httpGet: { path: '/healthz?js-enabled-only=true', port: monitor }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           resources: {{ $resources | toJson }}
@@ -169,11 +182,11 @@ spec:
           volumeMounts:
             - { name: config, mountPath: /nats, readOnly: true }
             - { name: data, mountPath: /data }
-            {{- if $settings.natsTlsSecret }}
+            {{- if $ownTlsSecret }}
             - { name: tls, mountPath: /tls, readOnly: true }
             {{- end }}
       volumes:
-        {{- with $settings.natsTlsSecret }}
+        {{- with $ownTlsSecret }}
         - { name: tls, secret: { secretName: {{ quote . }}, defaultMode: 0440 } }
         {{- end }}
         - { name: config, emptyDir: { medium: Memory, sizeLimit: 4Mi } }

@@ -64,7 +64,10 @@ spec:
             - { name: ETCD_OPS_OPERATOR_PRESET, value: {{ .Values.preset | default "none" | quote }} }
             - { name: ETCD_OPS_OPERATOR_IMAGE, value: {{ include "etcd-ops.image" . | quote }} }
             - { name: ETCD_OPS_OPERATOR_URL, value: "https://operator.{{ .Release.Namespace }}.svc:9443" }
-            - { name: ETCD_OPS_OPERATOR_OUTSIDE_ENDPOINTS, value: "{{ dig "outsideEndpoints" true $values }}" }
+            {{- /* Only an explicit false stops backups that are already running, which matters where nothing could ask, as in Argo CD. */}}
+            {{- if hasKey $values "outsideEndpoints" }}
+            - { name: ETCD_OPS_OPERATOR_OUTSIDE_ENDPOINTS, value: "{{ $values.outsideEndpoints }}" }
+            {{- end }}
             - { name: TMPDIR, value: /spool }
             - { name: ETCD_OPS_SPOOL_SIZE_LIMIT, value: {{ quote $spoolSize }} }
             - name: ETCD_OPS_EPHEMERAL_STORAGE_LIMIT

@@ -18,6 +18,7 @@ stringData: {{ toJson $files }}
 {{- end }}
 {{- $_ := set $spec "credentials" (ternary (dict "podIdentity" true) (dict "secretName" $settings.storeSecret) (empty $settings.storeSecret)) }}
 {{- $_ := set $spec "allowedNamespaces" (dig "allowedNamespaces" (list "*") .Values.store) }}
+{{- if hasKey .Values.store "encrypt" }}{{ $_ := set $spec "encrypt" false }}{{ end }}
 {{- with .Values.store.recipients }}{{ $_ := set $spec "encryption" (dict "recipients" .) }}{{ end }}
 ---
 apiVersion: etcd-ops.io/v1alpha1

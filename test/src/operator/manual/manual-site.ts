@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually, findBinary, programMain, S3Server, tempDir, toolsDirectory } from '@etcd-ops/test-kit';
 import { DEPLOY } from '../../deploy/helm-release.ts';
+import { AGE_KEY } from '../../fixture/index.ts';
 import { findApiServer, startKubernetes, type TestKubernetes } from '../../kubernetes/start-kubernetes.ts';
 import { ACCOUNT, pathOf, WAIT, type Status } from '../installed-chart.ts';
 import { podHost } from './etcd-pod.ts';
@@ -55,6 +56,7 @@ export class ManualSite implements AsyncDisposable {
     }
     await this.write('accessKeyID', ACCOUNT.accessKeyId);
     await this.write('secretAccessKey', ACCOUNT.secretAccessKey);
+    await this.write('key.txt', AGE_KEY.identity);
     await mkdir(join(this.directory, 'home'));
     const bucket = { accounts: [ACCOUNT], buckets: ['etcd-backups'], region: 'eu-central-1' };
     this.s3 = this.#started.use(await S3Server.start(bucket));
@@ -86,6 +88,7 @@ export class ManualSite implements AsyncDisposable {
       NODE: process.execPath,
       PROGRAM: programMain(),
       ENDPOINT: this.s3.endpoint,
+      PUBLIC_KEY: AGE_KEY.recipient,
       ...variables,
     };
     const options = { cwd: this.directory, env, timeout: COMMAND_MS_MAX };
