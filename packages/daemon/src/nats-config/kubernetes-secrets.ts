@@ -121,8 +121,9 @@ async function readOrStore<Name extends string>(
 ): Promise<Record<Name, string>> {
   const existing = await readSecret(api, location);
   const stored = names.map((name) => [name, valueOf(existing, name)] as const);
-  if (!rotate && stored.every(([, text]) => text !== undefined))
+  if (!rotate && stored.every(([, text]) => text !== undefined)) {
     return Object.fromEntries(stored) as Record<Name, string>;
+  }
   const files = create();
   const resourceVersion = existing?.metadata?.resourceVersion;
   const body: V1Secret = {
