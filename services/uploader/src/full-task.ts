@@ -217,9 +217,10 @@ async function storeFull(
     options,
   );
   const { isGuest, isOneOff } = options;
-  const { recipients } = packing;
-  if (isGuest !== true)
+  if (isGuest !== true) {
+    const { recipients } = packing;
     await keepSpec(spec, { store, bus, isStale: stale, isOneOff, recipients, clock, logger, signal });
+  }
   const edge =
     fileForEdgeProof === undefined
       ? undefined
