@@ -32,8 +32,7 @@ envFromSecret: ''
 
 # Use `recommended` for a new installation. Like `--preset recommended`, it takes a daily full snapshot with zstd compression, and keeps
 # every revision for a week. With `none`, 240 daily full snapshots are kept.
-# If you set `recommended` on an existing release, it deletes all but the newest 7 full snapshots of each cluster in fleet.config,
-# and of the cluster that controlPlane backs up.
+# If you set `recommended` on an existing release, a retention policy that keeps less waits for `gc confirm`.
 # An EtcdBackup without a retention policy uses the preset only if it has no earlier backups.
 preset: none
 

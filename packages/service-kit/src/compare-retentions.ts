@@ -3,7 +3,7 @@
 // the oldest snapshot that each rule keeps, and the time between the kept snapshots.
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { retentionPolicyOf, type RetentionPolicy, type RetentionRule } from '@etcd-ops/core';
+import { policyNameOf, retentionPolicyOf, type RetentionPolicy, type RetentionRule } from '@etcd-ops/core';
 import { parseSchedule } from './schedules/parse-schedule.ts';
 import { meanIntervalMs } from './schedules/schedule.ts';
 
@@ -62,6 +62,24 @@ export function isShorter(
   const rules = now.rules.filter(({ kind }) => !ignoresCount || kind !== 'last');
   const rulesToCover = losesDeltas ? before.rules : lostRules;
   return !reachesAsFar({ ...now, rules }, { ...before, rules: rulesToCover }, schedules);
+}
+
+/**
+ * Returns rules that reach as far back under the new schedule as `retention` did under the old one. With more frequent full snapshots, a
+ * number of snapshots covers less time, so an hourly or daily rule is added for that time.
+ */
+export function withSameReach(retention: Retention, schedules: Schedules): Retention {
+  const { rules, windowMs } = retentionPolicyOf(retention);
+  const intervalMs = intervalOf(schedules.before);
+  const count = Math.max(0, ...rules.map((rule) => (rule.kind === 'last' ? rule.count : 0)));
+  const isCovered = Math.max(windowMs, retention.keepWithinMs ?? 0) >= (count - 1) * intervalMs;
+  if (isCovered || intervalOf(schedules.now) >= intervalMs) return retention;
+  const [field, periodMs] =
+    intervalMs < DAY_MS ? (['keepHourly', PERIOD_MS.hour] as const) : (['keepDaily', DAY_MS] as const);
+  const periods = Math.max(retention[field] ?? 0, Math.ceil((count * intervalMs) / periodMs));
+  const extended = { ...retention, policy: policyNameOf(retention), [field]: periods };
+  // A time that no rule can express is covered by keeping everything.
+  return clusterSpecSchema.shape.retention.safeParse(extended).data ?? { ...retention, policy: 'KeepAlways' };
 }
 
 function covers(rule: RetentionRule, other: RetentionRule): boolean {

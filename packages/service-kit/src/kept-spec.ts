@@ -147,7 +147,7 @@ export async function recordSpec(
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
   const keepsStoredSpec = isStale && record.spec !== undefined;
   if (keepsStoredSpec || (await belongsToOtherWriter(store, record, options))) return;
-  const withRules = withRecordedRules(await withInheritedKeys(store, spec, record, options), record);
+  const withRules = withRecordedRules(await withInheritedKeys(store, spec, record, options), record, options.source);
   const next = withSpec(await withUnknownPolicyHeld(store, record, spec, options), withRules, options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
@@ -183,7 +183,7 @@ export async function settleRetention(
   }
   // If the repository's public keys are unknown, the policy still applies, but the configuration is not saved.
   const withKeys = await withInheritedKeys(store, spec, earlier, options).catch(() => undefined);
-  const withRules = withRecordedRules(withKeys ?? spec, earlier);
+  const withRules = withRecordedRules(withKeys ?? spec, earlier, options.source);
   const next = withSpec(await withUnknownPolicyHeld(store, earlier, spec, options), withRules, { ...options, copied });
   if (
     record !== undefined &&

@@ -48,6 +48,39 @@ test.for<[string, string, object]>([
   }
 });
 
+const daemonOf = (fleet: string) => ({ ...from(fleet), source: { fleet, sequence: 1, isScheduled: true } });
+
+test.for<[string, object, string, object]>([
+  ['@daily', { maxBackups: 30 }, '@hourly', { policy: 'LimitBased', keepDaily: 30 }],
+  ['@weekly', { keepLast: 4, keepDaily: 3 }, '@daily', { policy: 'KeepRules', keepDaily: 28 }],
+  ['@daily', { keepLast: 4, keepDaily: 9 }, '@hourly', { policy: 'KeepRules', keepDaily: 9 }],
+  ['0 */6 * * *', { maxBackups: 8 }, '@hourly', { policy: 'LimitBased', keepHourly: 48 }],
+  ['@daily', PRESET, '@hourly', {}],
+  ['@daily', { keepLast: 3, keepWithinMs: 2 * DAY_MS }, '@hourly', {}],
+  ['@daily', { keepMonthly: 6 }, '@hourly', {}],
+  ['@daily', {}, '@hourly', {}],
+  ['@daily', { maxBackups: 30 }, '@daily', {}],
+  ['@hourly', { maxBackups: 30 }, '@daily', {}],
+])('after %s with %j, a daemon without rules that runs %s adds %j', async ([before, retention, now, added]) => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  await recordSpec(store, specOf({ retention, snapshots: { schedule: before } }), daemonOf('a'));
+  const expected = specOf({ retention: { ...retention, ...added } }).retention;
+  // The second run finds the record that the first one has written.
+  for (let run = 0; run < 2; run++) {
+    expect(await settleRetention(store, specOf({ snapshots: { schedule: now } }), daemonOf('b'))).toEqual(expected);
+  }
+});
+
+test('a one-off backup without rules changes neither the recorded rules nor the schedule that they depend on', async () => {
+  await using dir = tempDir();
+  const store = await begin(dir.path);
+  const chosen = specOf({ retention: { maxBackups: 30 }, snapshots: { schedule: '@daily' } });
+  await recordSpec(store, chosen, daemonOf('a'));
+  await recordSpec(store, specOf(), from('b'));
+  expect((await read(store)).spec).toEqual(chosen);
+});
+
 test('a writer keeps its own grace period, and may choose the default count', async () => {
   await using dir = tempDir();
   const store = await begin(dir.path);

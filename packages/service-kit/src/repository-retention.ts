@@ -11,9 +11,9 @@ import {
   type PendingRetention,
 } from '@etcd-ops/core';
 import { RECOMMENDED } from '@etcd-ops/texts/parse';
-import { isSameRetention, isShorter } from './compare-retentions.ts';
+import { isSameRetention, isShorter, withSameReach, type Schedules } from './compare-retentions.ts';
 import { combineRetentions, findRecorded, NEVER, retentionInForce, type RetainedStore } from './pending-retention.ts';
-import { parseRecordedSpec } from './weakened-settings.ts';
+import { parseRecordedSpec, schedulesOf } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
 
@@ -22,23 +22,36 @@ const UNKNOWN_POLICY = { policy: 'Unknown' };
 /** A repository's first full snapshot may be this much older than its record, because an upload takes time and clocks differ. */
 const FIRST_RECORD_MS = 3_600_000;
 
-/** Returns the spec with the recorded rules for each store for which the user has chosen none. */
-export function withRecordedRules(spec: ClusterSpec, record: ClusterRecord | undefined): ClusterSpec {
-  if (record === undefined) return spec;
+/**
+ * Returns the spec with the recorded rules for each store for which the user has chosen none. How far those rules reach depends on the
+ * recorded schedule, so a one-off backup, which follows no schedule, inherits that too.
+ */
+export function withRecordedRules(
+  own: ClusterSpec,
+  record: ClusterRecord | undefined,
+  source?: ClusterRecord['specSource'],
+): ClusterSpec {
+  const recorded = parseRecordedSpec(record?.spec);
+  if (record === undefined || recorded === undefined) return own;
+  const isOneOff = source !== undefined && source.isScheduled !== true;
+  const { schedule } = (isOneOff && !hasChosenRules(own) && hasChosenRules(recorded) ? recorded : own).snapshots;
+  const spec = { ...own, snapshots: { ...own.snapshots, schedule } };
+  const schedules = schedulesOf(spec, recorded);
   const destinations = spec.destinations?.map((one) => ({
     ...one,
-    retention: rulesFor({ ...one, destination: one.name }, record),
+    retention: rulesFor({ ...one, destination: one.name }, record, schedules),
   }));
-  return { ...spec, retention: rulesFor(spec, record), ...(destinations && { destinations }) };
+  return { ...spec, retention: rulesFor(spec, record, schedules), ...(destinations && { destinations }) };
 }
 
-function rulesFor(store: RetainedStore, record: ClusterRecord): Retention {
+function rulesFor(store: RetainedStore, record: ClusterRecord, schedules: Schedules): Retention {
   const recorded = hasChosenRules(store) ? undefined : findRecorded(record, store);
   if (recorded === undefined) return store.retention;
   const pending = standingRetentions(record).find(({ destination }) => destination === recorded.destination);
   // A pending change to the default is cancelled, because no user has asked for it. Versions up to 0.11 recorded such changes.
   const isCancelled = pending !== undefined && !isUnknownPolicy(pending) && !hasChosenRules(recorded);
-  const inherited = isCancelled ? retentionInForce(record, recorded) : recorded.retention;
+  const saved = isCancelled ? retentionInForce(record, recorded) : recorded.retention;
+  const inherited = hasChosenRules(recorded) ? withSameReach(saved, schedules) : saved;
   // The off-site copy must survive an attacker who can write to the primary store, so the record can only lengthen its default.
   const needsOwn = store.replica === true && isShorter(inherited, store.retention);
   const rules = needsOwn ? combineRetentions(inherited, store.retention) : inherited;
