@@ -37,7 +37,7 @@ test(
     await new Keys(etcd).put('password', 'secret');
     expect(await desk.run(['snapshot'])).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringContaining('would write unencrypted backups'),
+      stderr: expect.stringContaining('settings have no public keys'),
     });
     expect(await desk.run(['snapshot', '--once', '--config', configOf(desk)])).toMatchObject({ exitCode: 0 });
     expect((await backups.fulls()).at(-1)).toMatchObject({ revision: 2, key: expect.stringMatching(/\.age$/) });

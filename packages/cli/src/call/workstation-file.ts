@@ -29,8 +29,8 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   };
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups of ${repository.clusterName} are encrypted, but this workstation's settings would write unencrypted backups`,
-      zh: `${repository.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
+      en: `The backups of ${repository.clusterName} are encrypted, but this workstation's settings have no public keys`,
+      zh: `${repository.clusterName} 的备份已加密，而这台工作站的设置中没有公钥`,
     },
     remedy:
       isDaemon === true
