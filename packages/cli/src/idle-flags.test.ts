@@ -8,7 +8,7 @@ import { flagsOutOfScope } from './options/flag-scopes.ts';
 
 /** The command refuses these flags where they do not belong, and `init` may ask for the missing --ssh. */
 const WITHOUT_SCOPE =
-  /^(?:init sudoPasswordFile|mirror (?:deletionsBelow|repair)|recover (?:time|revision|snapshot|beforeDelete\w*|fromFile|skipHashCheck|onlyPrefix|lease\w+|bumpRevision|keepPassword)|verify (?:againstCluster|record))$/;
+  /^(?:init sudoPasswordFile|nats-config tlsHosts|mirror (?:deletionsBelow|repair)|recover (?:time|revision|snapshot|beforeDelete\w*|fromFile|skipHashCheck|onlyPrefix|lease\w+|bumpRevision|keepPassword)|verify (?:againstCluster|record))$/;
 
 function isNamed(command: Command, key: string, action = ''): boolean {
   const uses = command.uses?.({ options: {}, words: [action], settings: new Map() });

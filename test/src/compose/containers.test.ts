@@ -31,9 +31,17 @@ test("each container of Compose has an init, because a health check with BusyBox
   expect(containers.filter(([, { init }]) => init !== true).map(([name]) => name)).toEqual([]);
 });
 
-test('no probe of Kubernetes starts a process, because the pods of NATS and etcd have no init', () => {
-  const kinds = texts.flatMap((text) => text.match(/\b(?:httpGet|exec):/g) ?? []);
-  expect(new Set(kinds)).toEqual(new Set(['httpGet:']));
+test('no probe of Kubernetes can leave an orphan, because the pods of NATS and etcd have no init', () => {
+  const commands = texts.flatMap((text) => text.match(/\bexec:.*/g) ?? []);
+  expect(commands).toEqual([expect.stringContaining('"bash" "-c" $script "nats-started"')]);
+  // That script starts no child process: it has only built-in commands, and no pipe, subshell or background job.
+  const script = readFileSync(join(ROOT, 'deploy/helm/etcd-ops/files/nats-started.sh'), 'utf8').replaceAll(
+    /^#.*/gm,
+    '',
+  );
+  const statements = script.split(/\n|\|\||^ +\*.*\) /m).flatMap((one) => one.trim() || []);
+  const builtIn = /^(?:exec \d<>|printf |read |exit |case |esac|\[ )(?:[^|&;(`]|[<>]&\d|;;$)*$/;
+  expect(statements.filter((one) => !builtIn.test(one))).toEqual([]);
 });
 
 test('each service knows the name of its machine', () => {

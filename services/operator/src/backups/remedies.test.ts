@@ -45,8 +45,11 @@ const FACTS = {
   endsAt: '2027-01-01T00:00:00Z',
 };
 
+/** Other problems have a fact of the same name, with another type. */
+const OWN_FACTS: Record<string, object> = { 'state-not-moved': { reason: TEXT } };
+
 const textOf = (id: string, facts: object): string =>
-  describeForKubectl({ id, facts: { ...FACTS, ...facts } } as HealthProblem, CONTEXT);
+  describeForKubectl({ id, facts: { ...FACTS, ...OWN_FACTS[id], ...facts } } as HealthProblem, CONTEXT);
 
 test('each problem and each failure has a remedy with kubectl, and none with our command', () => {
   const failing = (code: string) => ({ failure: { of: 'full', code, message: 'It failed' } });
