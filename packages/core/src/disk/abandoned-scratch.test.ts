@@ -26,6 +26,8 @@ beforeEach(() => {
   theirs = join(root, NAME);
   mkdirSync(theirs);
   vi.useFakeTimers({ toFake: ['hrtime'] });
+  // The machine has been up for a day, so that an instant cannot pass for a duration.
+  vi.advanceTimersByTime(86_400_000);
 });
 afterEach(() => {
   vi.useRealTimers();
