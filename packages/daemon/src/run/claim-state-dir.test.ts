@@ -59,6 +59,9 @@ describe('the name of the default state directory', () => {
   test('follows XDG_STATE_HOME only if it is absolute, and is never in the working directory', () => {
     expect(userStateRoot({ XDG_STATE_HOME: 'state', HOME: '/missing' })).toBe('/missing/.local/state/etcd-ops');
     expect(userStateRoot({ HOME: '' })).toBe(userStateRoot({ HOME: 'relative' }));
+    expect(userStateRoot({ XDG_STATE_HOME: '/state', HOME: '/missing' })).toBe('/state/etcd-ops');
+    const ofService = { XDG_STATE_HOME: '/state', HOME: '/missing/var/lib/etcd-ops', ETCD_OPS_SYSTEM_ROOT: '/missing' };
+    expect(userStateRoot(ofService)).toBe(ofService.HOME);
     expect(userStateRoot({})).not.toContain(process.cwd());
   });
 });

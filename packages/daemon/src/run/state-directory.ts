@@ -39,11 +39,12 @@ export function repositoryName(store: StoreSpec, clusterName: string): Repositor
 /** Returns the directory that holds this user's state directories, following the XDG Base Directory Specification. */
 export function userStateRoot(environment: Environment): string {
   const { XDG_STATE_HOME: stateHome = '', HOME: given = '' } = environment;
-  if (isAbsolute(stateHome)) return join(stateHome, 'etcd-ops');
   // sudo may keep the caller's HOME. Directories that root created there would lock that user out.
   const isBorrowed = process.getuid?.() === 0 && (orUndefined(() => statSync(given).uid) ?? 0) !== 0;
   const home = isAbsolute(given) && !isBorrowed ? given : (orUndefined(() => userInfo().homedir) ?? '/');
-  return [SERVICE_STATE, serviceStateRoot(environment)].includes(home) ? home : stateRootOfHome(home);
+  // The service ignores XDG_STATE_HOME, because commands look for its state without knowing its environment.
+  if ([SERVICE_STATE, serviceStateRoot(environment)].includes(home)) return home;
+  return isAbsolute(stateHome) ? join(stateHome, 'etcd-ops') : stateRootOfHome(home);
 }
 
 export function stateRootOfHome(home: string): string {

@@ -107,8 +107,8 @@ export const DISK_PROBLEMS = {
         zh: `主机 ${host} 上的状态目录 ${path} 以明文保存着 etcd 的值，但未能移到 ${target}：${reason.zh}。`,
       },
       advice: {
-        en: 'Backups continue. Fix the cause, or set XDG_STATE_HOME to a writable directory on a local disk or volume, and restart the daemon. Then check the status:',
-        zh: '备份仍在继续。请排除该原因，或把 XDG_STATE_HOME 设为本地磁盘或卷上的可写目录，再重启守护进程。然后重新查询：',
+        en: 'Backups continue. Fix the cause, and restart the daemon. Except for the systemd service, you can also set XDG_STATE_HOME to a writable directory on a local disk or volume. Then check the status:',
+        zh: '备份仍在继续。请排除该原因，再重启守护进程。除 systemd 服务外，也可以把 XDG_STATE_HOME 设为本地磁盘或卷上的可写目录。然后重新查询：',
       },
       command: ['status'],
     }),
