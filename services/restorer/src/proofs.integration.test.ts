@@ -5,6 +5,7 @@ import {
   deltaKey,
   encodeFacts,
   manifestKey,
+  pidNamespaceId,
   readInventory,
   readProofs,
   rowsAbove,
@@ -12,7 +13,7 @@ import {
 } from '@etcd-ops/core';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, utimes } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fixture.ts';
 
@@ -78,10 +79,11 @@ describe('a restorer proves and merges', () => {
     const small = await storeDeltas(fixture, base.revision, next);
     expect(small.length).toBeGreaterThan(10);
 
-    // As a killed process of another container leaves it behind.
+    // A killed process leaves such a directory behind. No process has this pid.
     const old = fixture.dir.file(`spool/restorer/compact-${randomUUID()}`);
     await mkdir(old, { recursive: true });
-    await utimes(old, new Date(Date.now() - 2 * HOUR_MS), new Date(Date.now() - 2 * HOUR_MS));
+    const marker = { pid: 2 ** 30, start: '1', place: pidNamespaceId() };
+    await writeFile(`${old}/etcd-ops-compact.json`, JSON.stringify(marker));
 
     const proven = await run(fixture, task(PROVE));
     expect(proven).toMatchObject({
