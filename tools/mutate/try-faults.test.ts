@@ -1,7 +1,11 @@
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Fault } from './faults.ts';
 import { Trials, type Worker } from './try-faults.ts';
 import type { Outcome, Turn } from './turns.ts';
+
+// The order of the files follows from measured times, so only the faked tests may move the clock.
+beforeAll(() => void vi.useFakeTimers({ toFake: ['performance'] }));
+afterAll(() => void vi.useRealTimers());
 
 /** Fakes test files that each have the tests `first` and `second`. Only `second` runs code with faults, and fault 4 cannot affect it. */
 async function learn(failureOf: (turn: Turn) => string | undefined) {
@@ -12,6 +16,7 @@ async function learn(failureOf: (turn: Turn) => string | undefined) {
       const failure = failureOf(turn);
       if (failure !== undefined) return { failure, failedTest: 'second', msOf: {} };
       const msOf = { first: 0, second: turn.file === 'slow' ? 1e6 : 1 };
+      vi.advanceTimersByTime(msOf.second);
       return {
         msOf,
         hitsOf: { second: { 1: 1, 2: 1, 4: 1 } },
