@@ -30,6 +30,7 @@ export { warnOfPlainText } from './run/warn-of-plain-text.ts';
 
 // Single backups.
 export { backupFirst, takeFullHere, type BackupFirstOptions } from './once/backup-first.ts';
+export { endsInGap } from './once/newest-gap.ts';
 export { runOnceFromMajority } from './once/once-from-majority.ts';
 
 // The state directory, and what a daemon records in it for other commands.

@@ -14,6 +14,7 @@ import {
   flushEvents,
   lastDone,
   lastDoneKey,
+  lastEvent,
   readConnectionFile,
   readSummary,
   type Bus,
@@ -30,6 +31,7 @@ import {
   openStore,
   readInventory,
   responseTimeout,
+  type Inventory,
 } from '@etcd-ops/core';
 import { EtcdCluster, type ResponseHeader } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
@@ -39,6 +41,7 @@ import { type Daemon, type NatsAccess, type ServiceSet, startDaemon } from '../r
 import { unlessBusy } from '../run/unless-busy.ts';
 import { awaitFull } from './await-full.ts';
 import { followProgress, type FullProgress } from './follow-progress.ts';
+import { endsInGap } from './newest-gap.ts';
 
 /** Timeout for releasing this process's lease on the backup repository. If the store is unreachable, the lease expires by itself. */
 const LEAVE_TIMEOUT_MS = 3_000;
@@ -46,7 +49,10 @@ const LEAVE_TIMEOUT_MS = 3_000;
 const POLL_MS = 50;
 /** Timeout for the watch to reach the revision of the full snapshot. After a timeout, the next run captures the missing changes. */
 const CATCH_UP_TIMEOUT_MS = 30_000;
+/** How long the watcher has to request the first snapshot, after it has begun to capture. */
 const FIRST_FULL_GRACE_MS = 10_000;
+/** How often the services are run to close a gap. The second run continues the capture of the first, so it normally leaves none. */
+const RUNS_MAX = 3;
 /** How long to wait for another process that has locked the state directory to start accepting requests. */
 const START_GRACE_MS = 15_000;
 
@@ -64,9 +70,10 @@ export interface OnceOptions {
  * between two runs is lost. If a daemon is using the state directory, the snapshot is requested from that daemon. Otherwise the services
  * start in this process. With `--allow-stale`, the services always start in this process, because a running daemon does not have that
  * option, and its endpoints may point to the failed members.
- * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, or the error with which the snapshot failed.
+ * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, NEWEST_NOT_RESTORABLE, or the error with which the
+ * snapshot failed.
  */
-export async function runOnce(options: OnceOptions): Promise<LastDone> {
+export async function runOnce(options: OnceOptions, runsLeft = RUNS_MAX): Promise<LastDone> {
   const { cluster, nats, stateDir } = options;
   const head = await readHead(cluster, options.signal);
   const isStaleAllowed = cluster.snapshots.allowStale === true;
@@ -83,9 +90,18 @@ export async function runOnce(options: OnceOptions): Promise<LastDone> {
   const services = head !== undefined && cluster.snapshots.deltaPeriodMs > 0 ? 'capture' : 'full';
   const daemonOrAddress = await startOrFind(options, services);
   // Only the connection file of a running daemon has a token.
-  return 'token' in daemonOrAddress
-    ? await askDaemon(daemonOrAddress, head, options)
-    : await runInProcess(daemonOrAddress, head, services, options);
+  if ('token' in daemonOrAddress) return await askDaemon(daemonOrAddress, head, options);
+  const done = await runInProcess(daemonOrAddress, head, services, options);
+  // The capture may begin after the snapshot, as late as during the shutdown. No daemon remains to take the snapshot that its deltas need.
+  if (services !== 'capture' || !endsInGap(await readBackups(cluster))) return done;
+  if (runsLeft > 1) return await runOnce(options, runsLeft - 1);
+  throw new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
+    message: {
+      en: `A full snapshot of ${cluster.name} was stored, but the changes that were captured after it cannot be restored`,
+      zh: `${cluster.name} 的全量备份已保存，但在它之后捕获的变更无法恢复`,
+    },
+    remedy: { en: 'Run the command again.', zh: '请再次运行该命令。' },
+  });
 }
 
 /**
@@ -171,7 +187,8 @@ async function runInProcess(
   const { bus } = daemon;
   using _ = followProgress(bus, cluster.name, options.progress);
   const work = async (): Promise<LastDone> => {
-    const isFirstBackup = services === 'capture' && (await hasNoFull(cluster));
+    const isFirstBackup =
+      services === 'capture' && (await readBackups(cluster)).timelines.every(({ fulls }) => fulls.length === 0);
     // Capture and upload the deltas before taking the full snapshot. Otherwise some revisions would be only in the full snapshot, and etcd
     // might compact them before the next run can capture them as deltas.
     if (services === 'capture' && !isFirstBackup && (await waitForCapture(bus, cluster.name, head!, options))) {
@@ -201,20 +218,26 @@ async function runInProcess(
 }
 
 /**
- * Returns a function that requests the snapshot. If the cluster has no backup yet, the watcher requests a snapshot itself. The returned
- * function then does nothing during a grace period, because a second request would create a duplicate.
+ * Returns a function that requests the snapshot. If the cluster has no backup yet, the watcher requests a snapshot itself when it begins to
+ * capture. The returned function then waits for that, because an earlier snapshot would leave a gap, and a later one would be a duplicate.
+ * If the capture does not begin in time, the snapshot is requested anyway, and its task usually reports the cause.
  */
 function askUnlessFirst(bus: Bus, cluster: string, isFirstBackup: boolean): () => Promise<string> {
-  const startedMs = performance.now();
+  let dueMs = performance.now() + (isFirstBackup ? CATCH_UP_TIMEOUT_MS : 0);
+  let isCapturing = false;
   return async () => {
-    if (isFirstBackup && performance.now() - startedMs < FIRST_FULL_GRACE_MS) return 'left to the watcher';
-    return await queueFullTask(bus, cluster);
+    if (performance.now() >= dueMs) return await queueFullTask(bus, cluster);
+    if (!isCapturing && (await unlessBusy(bus, lastEvent(bus, cluster))) !== undefined) {
+      isCapturing = true;
+      dueMs = performance.now() + FIRST_FULL_GRACE_MS;
+    }
+    return 'left to the watcher';
   };
 }
 
-async function hasNoFull(cluster: ClusterSpec): Promise<boolean> {
-  const inventory = await readInventory(await openStore(cluster.store), cluster.name);
-  return inventory.timelines.every(({ fulls }) => fulls.length === 0);
+async function readBackups({ store: spec, name }: ClusterSpec): Promise<Inventory> {
+  await using store = await openStore(spec);
+  return await readInventory(store, name);
 }
 
 /** Returns the cluster's current revision, or undefined if the cluster has no quorum and a stale snapshot is allowed. */
