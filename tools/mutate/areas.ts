@@ -92,7 +92,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'fence-file/apply-fence-rule fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
       ),
       'packages/core/src/operations/retention/disputes.ts',
-      ...inFolder('packages/cli/src/init', 'refuse-rehearsal claim-offsite plan-move requested-changes'),
+      ...inFolder('packages/cli/src/init', 'claim-offsite plan-move requested-changes'),
+      ...inFolder('packages/cli/src/init', 'compare-backups require-continuation refuse-running-original leases'),
       'packages/core/src/repository/writers/recorded-cluster.ts',
     ],
     tests: [
@@ -100,7 +101,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/daemon/src/{run,standby}/*.test.ts',
       'packages/core/src/operations/retention/disputes.test.ts',
       'packages/core/src/repository/writers/*.test.ts',
-      'packages/cli/src/init/{refuse-rehearsal,claim-offsite,plan-move.quick,renew-credentials}.test.ts',
+      'packages/cli/src/init/{claim-offsite,plan-move.quick,renew-credentials}.test.ts',
+      'packages/cli/src/init/{require-continuation.quick,refuse-running-original}.test.ts',
     ],
   },
   roles: {

@@ -102,14 +102,4 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'After the clock has jumped ahead by more than three minutes, the last upload seems that old until the next one. ' +
       'Nothing is sent. A machine that was suspended sees the same jump, and its uploads are really overdue.',
   },
-  'rehearsal-during-repeated-waits': {
-    drill: 'admin',
-    round: /recreate-[a-z-]+,(?:recreate-[a-z-]+|reboot|kill-daemon|pause-daemon|upgrade),rehearse/,
-    // The spare host then stores a full snapshot of its own etcd.
-    finding:
-      /^the round broke off: Error: init has not refused a rehearsal|reports other-cluster \(\d+ times; rehearse;/,
-    reason:
-      'A renamed host may be a clone, so it writes nothing while it waits, and each restart begins that wait anew. ' +
-      'init allows for one wait, because every further one would delay the backups after a real recovery.',
-  },
 };

@@ -31,14 +31,7 @@ export { applyRebuild } from './apply-rebuild.ts';
 export { findEncryptionConfig } from './control-plane/find-encryption-config.ts';
 export { findControlPlaneFiles } from './control-plane/find-files.ts';
 export { keptFilesFolder } from './control-plane/write-files.ts';
-export {
-  isRecent,
-  parseRecord,
-  readRecoveredIds,
-  STEPS,
-  type HostAction,
-  type HostRecord,
-} from '@etcd-ops/health/recovery';
+export { isRecent, parseRecord, STEPS, type HostAction, type HostRecord } from '@etcd-ops/health/recovery';
 export { localShell } from './host-shell.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
 export { type EtcdContainer, inspectContainers } from './inspect/inspect-containers.ts';

@@ -1,18 +1,19 @@
 import { requireWritableStore } from '@etcd-ops/actions/check';
-import { isEtcdOpsError, orError, systemClock, writeReceipt } from '@etcd-ops/core';
+import { isEtcdOpsError, lastWriter, orError, renewalDueMs, systemClock, writeReceipt } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { isNetworkVariable, replaceVariables } from '../store/store-env.ts';
 import { awaitHostFiles } from './await-host-files.ts';
-import { startAndAwaitBackup } from './await-service.ts';
+import { hasCurrentBackup, startAndAwaitBackup } from './await-service.ts';
 import { daemonEnvironment, isConnectionVariable } from './daemon-environment.ts';
 import { runSealFiles } from '../daemon/run-seal-files.ts';
 import { confirmDelivery } from './confirm-delivery.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from './init-result.ts';
 import { installService } from './install-service.ts';
+import { leaseLeftMs, readLeases, tellWait } from './leases.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
 import { configureService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -194,11 +195,30 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
         });
       }
       const isInUse = error instanceof CommandFailure && /REPOSITORY_IN_USE|BACKUP_RUNNING/.test(error.message);
+      // The active daemon may have backed up this etcd already. Only new keys and this host's files need a backup from this host.
+      const needsOwnBackup = plan.isRotation || plan.draft.has('sealedFiles');
+      if (isInUse && !needsOwnBackup && (await hasCurrentBackup(plan, context.signal))) return;
       if (!isInUse || tries === BACKUP_TRIES.count) throw error;
-      // The pause is random, so that the waiting hosts do not retry at the same time.
-      await systemClock.sleep(Math.random() * BACKUP_TRIES.pauseMsMax, context.signal);
+      await awaitTurn(plan, context);
     }
   }
+}
+
+/** Waits before the next attempt at a backup. If the daemon that holds the lease has stopped renewing it, the wait ends with that lease. */
+async function awaitTurn({ store, name }: InitPlan, context: InitContext): Promise<void> {
+  const holder = lastWriter(await readLeases(store, name, context.signal));
+  const leftMs = holder === undefined ? 0 : leaseLeftMs(holder, Date.now());
+  if (holder !== undefined && leftMs > 0 && renewalDueMs(holder) < Date.now()) {
+    const { host } = holder.record;
+    const what = { en: `for the lease of the daemon on ${host} to expire`, zh: `主机 ${host} 上守护进程的租约到期` };
+    tellWait(context, what, leftMs);
+    return await systemClock.sleep(leftMs, context.signal);
+  }
+  // The pause is random, so that the waiting hosts do not retry at the same time.
+  const pauseMs = Math.random() * BACKUP_TRIES.pauseMsMax;
+  const what = { en: 'to try again, because the repository is in use', zh: '重试，因为仓库正被占用' };
+  tellWait(context, what, pauseMs);
+  await systemClock.sleep(pauseMs, context.signal);
 }
 
 /**

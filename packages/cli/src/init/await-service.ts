@@ -13,13 +13,15 @@ import {
   restorableRanges,
   type ErrorCode,
 } from '@etcd-ops/core';
-import { natsAccess, findStateDir } from '@etcd-ops/daemon';
+import { endsInGap, natsAccess, findStateDir } from '@etcd-ops/daemon';
 import { ORIGINAL_BOOT_MS } from '@etcd-ops/writer';
 import type { ServiceHealth } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
+import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { tell } from '../output/say.ts';
 import { askServices, type ServicesAddress } from '../status/ask-services.ts';
+import { compareWithBackups } from './compare-backups.ts';
 import type { InitContext } from './init-context.ts';
 import { serviceFailure, startService, UNIT } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -137,10 +139,16 @@ async function askForFailure(address: ServicesAddress, startedAtMs: number): Pro
     .find(({ of, atMs }) => ['capture', 'full', 'delta'].includes(of) && atMs >= startedAtMs);
 }
 
-async function hasCurrentBackup({ store, name, etcd }: InitPlan, signal: AbortSignal): Promise<boolean> {
+/** Returns whether the backups can restore the revision that etcd had when `init` began. */
+export async function hasCurrentBackup({ store, name, etcd, draft }: InitPlan, signal: AbortSignal): Promise<boolean> {
   const inventory = await readInventory(store, name, { signal });
   const isOfCluster = inventory.timelines.at(-1)?.fulls.at(-1)?.manifest.clusterId === etcd!.clusterId.toString(16);
-  return isOfCluster && (restorableRanges(inventory).at(-1)?.to ?? 0) >= etcd!.revision;
+  if (!isOfCluster || endsInGap(inventory) || (restorableRanges(inventory).at(-1)?.to ?? 0) < etcd!.revision) {
+    return false;
+  }
+  // A restored etcd may have the same cluster ID, and a revision that the old backups have too.
+  const { mismatch } = await compareWithBackups(store, clusterFromOptions(await draft.options()), etcd!, signal);
+  return mismatch !== 'diverged';
 }
 
 function showProgress(waitedMs: number, { en, zh }: LocalizedText): void {

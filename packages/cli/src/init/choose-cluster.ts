@@ -1,14 +1,4 @@
-import { hostname } from 'node:os';
-import { readRecoveredIds } from '@etcd-ops/actions/hosts';
-import {
-  EtcdOpsError,
-  isLiveWriter,
-  listWriters,
-  newestFullOf,
-  readClusterRecord,
-  readInventory,
-  readWriters,
-} from '@etcd-ops/core';
+import { EtcdOpsError, newestFullOf, readClusterRecord, readInventory } from '@etcd-ops/core';
 import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { withNote } from '../failure/with-note.ts';
@@ -17,7 +7,7 @@ import { describeDetected, findEtcd, tryEtcd, type RunningEtcd } from './find-et
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 import type { ReachedStore } from './reach-store.ts';
-import { refuseRehearsal } from './refuse-rehearsal.ts';
+import { requireContinuation } from './require-continuation.ts';
 
 export interface ChosenCluster {
   name: string;
@@ -86,10 +76,6 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(runtime);
   const name = givenName ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
-  // Check that the backups belong to this etcd. A restore may have changed the cluster id, so --overwrite skips the check.
-  if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
-    throw otherClusterError(name);
-  }
   const chosen = {
     name,
     etcd,
@@ -97,14 +83,17 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
     isKubernetes: isKubernetes || etcd.hasKubernetesKeys === true,
   };
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
-  await refuseRehearsal(context, reached.store, { name, clusterId: etcd.clusterId });
+  await requireContinuation(context, reached.store, chosen);
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
   // If an earlier `init` on this host created the cluster's record in the bucket, continue that setup.
   const hasSameRecipients =
     String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
   if (hasSameRecipients && draft.earlier.has('standby')) return chosen;
   // Otherwise another host is setting up the cluster, so wait for its first backup.
-  return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
+  const lacksBackup = !(await awaitFirstBackup(reached.store, name, context));
+  // So far, only the cluster ID could be compared.
+  if (!lacksBackup) await requireContinuation(context, reached.store, chosen);
+  return { ...chosen, stored, lacksBackup };
 }
 
 async function chooseStoredCluster(
@@ -132,7 +121,7 @@ async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: Run
   if (names.length === 0) return undefined;
   // All single-member clusters with etcd's default settings have the same cluster id, so only the user can tell them apart.
   for (const name of etcd.members.length > 1 ? names : []) {
-    if (await checkBackupsMatch(reached, name, etcd)) return name;
+    if (await hasClusterId(reached, name, etcd)) return name;
   }
   const known = { en: `The bucket has backups of ${names.join(', ')}`, zh: `bucket 中已有 ${names.join('、')} 的备份` };
   const name = await ask.text({
@@ -146,28 +135,9 @@ async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: Run
   );
 }
 
-/** Returns whether the backups stored under `name` belong to this etcd, judging by the cluster id. */
-async function checkBackupsMatch(
-  { store }: ReachedStore,
-  name: string,
-  { clusterId, members }: RunningEtcd,
-): Promise<boolean> {
-  const writers = await readWriters(store, name, await listWriters(store, name));
-  const hasOtherLiveWriter = writers.some(
-    (entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()) && entry.record.host !== hostname(),
-  );
-  const newest = newestFullOf(await readInventory(store, name));
-  const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
-  // Accept an etcd that was recovered from these backups, although the recovery gave it a new cluster ID. Check for a recovery before
-  // checking whether another daemon is active. The daemon of the lost cluster still appears active for a few minutes after a recovery.
-  const recovered = await readRecoveredIds();
-  if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
-    return true;
-  }
-  // Single-member clusters can share a cluster id, so an active daemon on another host is assumed to back up another etcd.
-  if (hasOtherLiveWriter && members.length === 1) {
-    return false;
-  }
+/** Returns whether the backups stored under `name` have the cluster ID of this etcd, or have none yet. */
+async function hasClusterId({ store }: ReachedStore, name: string, { clusterId }: RunningEtcd): Promise<boolean> {
+  const recorded = newestFullOf(await readInventory(store, name))?.manifest ?? (await readClusterRecord(store, name));
   return recorded === undefined || recorded.clusterId === clusterId.toString(16);
 }
 
@@ -180,19 +150,6 @@ function noEtcdError(bucket: string): EtcdOpsError {
     remedy: {
       en: 'Run init with sudo on an etcd host, or pass --endpoints. To connect to existing backups, check --bucket.',
       zh: '请在 etcd 主机上用 sudo 运行，或给出 --endpoints。若要访问已有的备份，请检查 --bucket。',
-    },
-  });
-}
-
-function otherClusterError(name: string): EtcdOpsError {
-  return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-    message: {
-      en: `The backups of ${name} belong to a different cluster than this etcd`,
-      zh: `${name} 的备份属于另一个集群，而不是这个 etcd`,
-    },
-    remedy: {
-      en: 'To restore these backups, add --role workstation. If this etcd was restored from them, add --overwrite. Otherwise, back up this etcd under a different --cluster-name.',
-      zh: '若要恢复这些备份，请加上 --role workstation；若该 etcd 正是由它们恢复而来，请加上 --overwrite；否则请用 --cluster-name 为它另起名称。',
     },
   });
 }

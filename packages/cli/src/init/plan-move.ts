@@ -9,9 +9,7 @@ import { CONNECTION_KEY } from '../store/store-spec.ts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
-import { parseSettings, type SettingTexts, type SettingsDraft } from './settings-draft.ts';
-
-const LOCATION_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
+import type { SettingTexts, SettingsDraft } from './settings-draft.ts';
 
 /**
  * Plans the move of a host's backups to a different store, and returns whether there is such a move. The existing backups stay in the old
@@ -24,8 +22,8 @@ export async function planMove(
   hasService: boolean,
 ): Promise<boolean> {
   // Only a host that was set up before can move. `init` writes the setting `standby` on every host.
-  if (!draft.earlier.has('standby') || !draft.earlier.has('bucket')) return false;
-  const former = parseSettings(new Map([...draft.earlier].filter(([key]) => LOCATION_KEYS.includes(key))));
+  const former = draft.earlier.has('standby') ? draft.formerLocation() : undefined;
+  if (former === undefined) return false;
   const [oldLocation, newLocation] = [bucketUrl(former), bucketUrl(await draft.options())];
   // A bucket with the same URL is still another store if it is on another server and has no backups of this cluster.
   const isOtherServer = stored === undefined && draft.earlier.get('storeEndpoint')?.[0] !== draft.get('storeEndpoint');

@@ -14,6 +14,7 @@
  * `init` guarantees the following:
  * - Planning changes nothing, and every prompt can be answered with a flag.
  * - If several hosts start together, one claims the cluster (`claim-cluster.ts`). The other hosts plan again, and join that cluster.
+ * - An etcd that does not continue the existing backups is refused, unless the user confirms it (`require-continuation.ts`).
  * - No private key is deleted, not even by a key rotation, and no setting is replaced without confirmation.
  * - The tests run with the daemon's environment variables (`daemon-environment.ts`).
  * - The configuration file contains no secrets. It refers to private files instead.

@@ -14,6 +14,8 @@ export type StorePrefix = 'store' | 'offsite';
 /** Unparsed settings of `etcd-ops snapshot` by option key, such as `maxBackups` -> `['7']`. */
 export type SettingTexts = Map<string, readonly string[]>;
 
+const LOCATION_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
+
 /** The settings and secrets that `init` is going to write. They can be tested before they are installed. */
 export class SettingsDraft {
   readonly path: string;
@@ -54,6 +56,12 @@ export class SettingsDraft {
   /** Returns a draft that has only the settings from before this run of `init`. */
   withoutChanges(): SettingsDraft {
     return new SettingsDraft(this.path, this.earlier, this.#scratchDir);
+  }
+
+  /** Returns the store and the cluster name from before this run of `init`, if there were any. */
+  formerLocation(): SnapshotOptions | undefined {
+    if (!this.earlier.has('bucket')) return undefined;
+    return parseSettings(new Map([...this.earlier].filter(([key]) => LOCATION_KEYS.includes(key))));
   }
 
   has(...keys: SettingKey[]): boolean {

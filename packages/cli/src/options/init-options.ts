@@ -85,6 +85,12 @@ export const initFlags = {
     en: 'replace the settings of an earlier `init`; private keys are never deleted',
     zh: '替换先前的设置；私钥永远不会被删除',
   }),
+  replaceCluster: boolean({
+    notInFile: true,
+    lineOnly: true,
+    en: 'after a recovery: continue the existing backups with this etcd, which replaces the backed-up cluster; no backup is deleted',
+    zh: '用于故障恢复之后：这个 etcd 取代被备份的集群，并接着已有的备份继续；不会删除任何备份',
+  }),
   ...settingFlags,
   etcdPassword,
   notifyUrl: {

@@ -61,7 +61,7 @@ export function keptFilesLines({ hosts, record }: RebuildPlan): LocalizedText[] 
     : [];
 }
 
-/** Returns the `etcd-ops init` command that sets up a host to continue backing up into this repository. */
+/** Returns the `etcd-ops init` command that sets up a host to back up the recovered cluster into this repository. */
 export function initLine(options: RepositoryOptions & { fromFile?: string }): string {
   const keys = ['storeEndpoint', 'storeRegion', 'storeAccount', 'storeAddressing', 'clusterName'] as const;
   const flags = keys.flatMap((key) =>
@@ -74,5 +74,6 @@ export function initLine(options: RepositoryOptions & { fromFile?: string }): st
     'etcd-ops',
     'init',
     ...(options.fromFile === undefined ? ['--bucket', bucketUrl(options), ...flags] : []),
+    '--replace-cluster',
   ]);
 }

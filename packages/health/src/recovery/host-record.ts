@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { computeMembership, EtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { hasSwapped, STEP_NAMES, type HostAction } from './host-steps.ts';
@@ -94,14 +93,6 @@ export function previousClusterId({ previousId }: Pick<HostRecord, 'previousId'>
 /** Returns the id of the cluster whose data is on the hosts after the recorded step of a recovery. */
 export function currentClusterId(record: HostRecord): bigint | undefined {
   return record.action !== 'undo' && hasSwapped(record.step) ? newClusterId(record) : previousClusterId(record);
-}
-
-/** Returns the cluster ids before and after the last recovery on this machine, or undefined if this user can read no record of one. */
-export async function readRecoveredIds(): Promise<{ from: bigint | undefined; to: bigint } | undefined> {
-  const record = await readFile(RECORD_FILE, 'utf8')
-    .then((text) => parseRecord(text, 'localhost'))
-    .catch(() => undefined);
-  return record && { from: previousClusterId(record), to: newClusterId(record) };
 }
 
 /** Returns the subcommand of `recover` that the user typed. */

@@ -10,7 +10,6 @@ export {
   newestRecord,
   isRecent,
   parseRecord,
-  readRecoveredIds,
   RECORD_FILE,
   SNAPSHOT_FILE,
   currentClusterId,

@@ -118,7 +118,9 @@ async function rehearse({ host, scratch, s3, safe, machines }: HostStage): Promi
     ],
     { ...PATIENT_COMMAND, through: machines.add('spare')() },
   );
-  if (!stderr.includes('this etcd is a copy')) throw new Error(`init has not refused a rehearsal:\n${stderr}`);
+  if (!stderr.includes('does not continue the backups')) {
+    throw new Error(`init has not refused a rehearsal:\n${stderr}`);
+  }
 }
 
 function requireSuccess({ exitCode, stderr }: CliResult): void {
