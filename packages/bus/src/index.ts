@@ -211,7 +211,7 @@ export {
   type Notification,
 } from './messages/notification.ts';
 export { noticeSchema, noticesSchema, type LoggedAlert, type ProblemGroup } from './messages/notice.ts';
-export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
+export { type CaptureFacts, type EtcdFacts, type LeaseRefusal, type Owner } from './messages/owner.ts';
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/api/plan-api.ts';
 export {
   kubeTargetSchema,

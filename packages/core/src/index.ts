@@ -18,6 +18,7 @@ export {
   EtcdOpsError,
   isEtcdOpsError,
   isStoreOutage,
+  isStoreRefusal,
   isStoreOutageCode,
   orError,
   type FailureFacts,
@@ -197,7 +198,7 @@ export { DURATION_PATTERN, durationMs } from './base/duration.ts';
 export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
-export { machineId, pidNamespaceId, processStart, UNKNOWN_START } from './base/process-start.ts';
+export { machineId, pidNamespaceId, processStart, processState, UNKNOWN_START } from './base/process-start.ts';
 export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './disk/disk-record.ts';
 export {
   containsEtcd,
@@ -303,8 +304,10 @@ export {
   readReceipt,
   readReplicaReceipt,
   receiptKey,
+  replacing,
   writeReceipt,
   type CopyReceipt,
+  type ReceiptName,
 } from './repository/copy-receipt.ts';
 export { type CopyScope } from './operations/copy/copy-scope.ts';
 export { mergeDeltas, type MergedDelta } from './operations/merge/merge-deltas.ts';
@@ -420,6 +423,9 @@ export {
   type ClockReading,
   type ClockSkew,
 } from './repository/writers/clock-skew.ts';
+export { isEndedRecord } from './repository/end-record.ts';
+export { KEY_VERSIONS_MAX, type RecordPosition } from './repository/rewritten-record.ts';
+export { candidateKey, putCandidate, readCandidates, withdrawCandidate } from './repository/writers/candidates.ts';
 export { liftFence, readFence, saveFence, type FenceRecord } from './repository/writers/fence-record.ts';
 export {
   endSuspension,
@@ -431,6 +437,8 @@ export {
   listWriters,
   mayReturn,
   otherWriters,
+  putWriter,
+  readWriter,
   readWriters,
   removeOldWriters,
   renewalDueMs,
@@ -452,6 +460,7 @@ export {
   decodeWriter,
   describeWriter,
   encodeWriter,
+  isKeyOfWriter,
   writerKey,
   type WriterRecord,
 } from './repository/writers/writer-record.ts';

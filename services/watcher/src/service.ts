@@ -26,6 +26,7 @@ import type { AuthAnswers } from './session/auth-follower.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
 import { createRecordedRepositoryLease, type RecordedRepositoryLease } from './resume/cluster-recorder.ts';
+import { reportLeaseRefusal } from './fleet/report-lease-refusal.ts';
 import { FirstStart } from './fleet/first-start.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
@@ -102,7 +103,10 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
         job: async (spec, jobSignal) => {
           const { repositoryLease, recorder } = repositoryLeaseOf(spec);
           if (!isCaptured(spec)) {
-            return await manageWithoutDeltas({ spec, repositoryLease, fence, context, fleet, isLast }, jobSignal);
+            return await manageWithoutDeltas(
+              { spec, repositoryLease, fence, context, fleet, watcher, isLast },
+              jobSignal,
+            );
           }
           const firstStart = new FirstStart(spec.name, context);
           await contendForOwnership({
@@ -113,6 +117,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
               start: firstStart,
               now: () => context.clock.now(),
               facts: () => captures.get(spec.name)?.facts(),
+              leaseRefusal: () => repositoryLease.refusal,
               abandoned: () => fleet.abandoned(spec.name),
             }),
             renewMs: () => fleet.renewalPauseMs(share.owned),
@@ -206,11 +211,12 @@ async function manageWithoutDeltas(
     fence: FenceKind;
     context: ServiceContext;
     fleet: Fleet;
+    watcher: string;
     isLast: () => boolean;
   },
   signal: AbortSignal,
 ): Promise<void> {
-  const { spec, repositoryLease, fence, context, fleet, isLast } = job;
+  const { spec, repositoryLease, fence, context, fleet, watcher, isLast } = job;
   await requestFirstFull(spec, context, signal);
   // Normally only the watcher that ranks first for this cluster renews the writer record in the store. If only some watchers can serve the
   // cluster, all watchers try, because the first one may be unable to reach the store.
@@ -218,6 +224,7 @@ async function manageWithoutDeltas(
   await Promise.all([
     repositoryLease.keep(signal, isOurs),
     followFence({ spec, context, repositoryLease, fence, isOurs, signal }),
+    reportLeaseRefusal({ cluster: spec.name, watcher, repositoryLease, isOurs, context, signal }),
   ]);
   await repositoryLease.leave({ isLast: isLast() });
 }
@@ -284,6 +291,7 @@ function createOwnerKey(options: {
   now: () => number;
   /** Returns the status of the capture, which is stored in the cluster's ownership key at each renewal. */
   facts?: () => CaptureFacts | undefined;
+  leaseRefusal: () => Owner['leaseRefusal'];
   /** Returns the ownership key that a dead watcher left behind. It is replaced only if its KV revision is unchanged. */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
@@ -294,7 +302,16 @@ function createOwnerKey(options: {
   const currentValue = (): Owner => {
     const capture = facts();
     if (capture !== undefined) void start.note(capture);
-    return { version: 1, watcher, since, ...(start.at && { startedAt: start.at }), ...(capture && { capture }) };
+    const leaseRefusal = options.leaseRefusal();
+    const startedAt = start.at && { startedAt: start.at };
+    return {
+      version: 1,
+      watcher,
+      since,
+      ...startedAt,
+      ...(capture && { capture }),
+      ...(leaseRefusal && { leaseRefusal }),
+    };
   };
   return {
     async create() {

@@ -125,6 +125,14 @@ export const captureFactsSchema = z.object({
 });
 export type CaptureFacts = z.infer<typeof captureFactsSchema>;
 
+/** Since when and why the store refuses to renew the writer's lease. */
+export const leaseRefusalSchema = z.object({
+  since: isoTimeSchema,
+  host: z.string().max(1_000),
+  reason: failureSchema,
+});
+export type LeaseRefusal = z.infer<typeof leaseRefusalSchema>;
+
 /**
  * The watcher that captures a cluster. Ownership only distributes the clusters among the watchers. Correctness does not depend on it,
  * because `EventWriter` keeps two watchers from mixing their events.
@@ -140,6 +148,8 @@ export const ownerSchema = z.object({
    */
   startedAt: isoTimeSchema.exactOptional(),
   capture: captureFactsSchema.exactOptional(),
+  /** A cluster without deltas has an owner only while this field is set. */
+  leaseRefusal: leaseRefusalSchema.exactOptional(),
 });
 export type Owner = z.infer<typeof ownerSchema>;
 

@@ -75,7 +75,7 @@ const STEPS: Record<InitStep, Step> = {
       // later warning that the encryption recipients have changed.
       if (plan.isRotation) await orError(() => recordRotation(plan.store, plan.name, draft));
       // `takeover` has the copy receipts with which this host takes over an off-site copy.
-      for (const [key, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, key, receipt, context.signal);
+      for (const [name, receipt] of plan.takeover ?? []) await writeReceipt(plan.store, name, receipt, context.signal);
       if (draft.has('sealedFiles')) {
         // An unreadable control-plane file must not prevent the etcd backups from starting. The step `host-files` reports this failure.
         await orError(async () => await runSealFiles(parseSettings(draft.values)));

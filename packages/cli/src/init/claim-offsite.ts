@@ -8,7 +8,9 @@ import {
   readReplicaReceipt,
   readReceipts,
   receiptKey,
+  replacing,
   type CopyReceipt,
+  type ReceiptName,
   type ObjectStore,
 } from '@etcd-ops/core';
 import { isSameLocation } from '@etcd-ops/daemon/stored-specs';
@@ -38,9 +40,9 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
 export async function planTakeover(
   context: InitContext,
   { store: source, storeSpec, stored, name: cluster, offsite, isMove }: OffsitePlan & { isMove: boolean },
-): Promise<Map<string, CopyReceipt>> {
+): Promise<Map<ReceiptName, CopyReceipt>> {
   const { given, draft, signal } = context;
-  const receipts = new Map<string, CopyReceipt>();
+  const receipts = new Map<ReceiptName, CopyReceipt>();
   // A receipt counts as this host's own only if `init` has already set up this host with an off-site copy.
   const ownHost = draft.earlier.has('offsiteBucket') && draft.earlier.has('standby') ? hostname() : undefined;
   const [formerName = cluster] = draft.earlier.get('clusterName') ?? [];
@@ -56,12 +58,15 @@ export async function planTakeover(
   const replicaReceipt = await readReplicaReceipt(source, cluster, signal);
   if (replicaReceipt !== undefined) {
     requireAbandoned(context, source, { cluster, receipt: replicaReceipt, isOwn: replicaReceipt.host === ownHost });
-    receipts.set(receiptKey(cluster), {
-      ...replicaReceipt,
-      sequence: replicaReceipt.sequence + 1,
-      host: hostname(),
-      isPromoted: true,
-    });
+    receipts.set(
+      { cluster },
+      {
+        ...replicaReceipt,
+        sequence: replicaReceipt.sequence + 1,
+        host: hostname(),
+        isPromoted: true,
+      },
+    );
   }
   if (offsite === undefined) return receipts;
   // Case 2: the off-site store already has backups of this cluster, so this host must be entitled to continue them.
@@ -88,7 +93,10 @@ export async function planTakeover(
   }
   // Take over the copy by adopting its receipt, once the other store has stopped updating it.
   requireAbandoned(context, target, { cluster, receipt: copyReceipts.received!, isOwn: false });
-  return receipts.set(receiptKey(cluster, offsite.name), { ...copyReceipts.received!, pins: [] });
+  return receipts.set(
+    { cluster, destination: offsite.name },
+    replacing(copyReceipts.sent, { ...copyReceipts.received!, pins: [] }),
+  );
 }
 
 /** Tests write access to a remote off-site store. A local directory is created later, for the user of the service. */
@@ -106,14 +114,14 @@ export async function probeOffsite(
 function requireAbandoned(
   { given }: InitContext,
   { description: location }: ObjectStore,
-  { cluster, receipt: { host, startedAt }, isOwn }: { cluster: string; receipt: CopyReceipt; isOwn: boolean },
+  { cluster, receipt: { host, startedAt, position }, isOwn }: { cluster: string; receipt: CopyReceipt; isOwn: boolean },
 ): void {
   const abandonedAtMs = isOwn ? 0 : Date.parse(startedAt) + ABANDONED_MS;
   if (given.overwrite && given.offsiteBucket !== undefined && Date.now() >= abandonedAtMs) return;
   const [updatedAt, abandonedAt, key] = [
     formatTime(startedAt),
     formatTime(new Date(abandonedAtMs).toISOString()),
-    receiptKey(cluster),
+    receiptKey(cluster, undefined, position?.generation),
   ];
   const wait =
     Date.now() >= abandonedAtMs

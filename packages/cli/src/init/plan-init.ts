@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { DestinationSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, type CopyReceipt } from '@etcd-ops/core';
+import { EtcdOpsError, type CopyReceipt, type ReceiptName } from '@etcd-ops/core';
 import { refuseMistakenFolder } from '@etcd-ops/daemon';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
@@ -40,8 +40,8 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   /** This host has a key, but the key cannot decrypt the newest backup. */
   isLockedOut?: boolean;
   offsite?: DestinationSpec | undefined;
-  /** The receipts that this host writes to take over an off-site copy. The map's keys are object keys in the primary store. */
-  takeover?: ReadonlyMap<string, CopyReceipt>;
+  /** The receipts that this host writes to take over an off-site copy. They belong into the primary store. */
+  takeover?: ReadonlyMap<ReceiptName, CopyReceipt>;
   recoveryKey?: RecoveryKey | undefined;
   /** The systemd service to configure, and the files that are copied so that it can read them. */
   service?: (PackagedService & { isStarted: boolean; copies: FileCopy[] }) | undefined;

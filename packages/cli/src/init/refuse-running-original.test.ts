@@ -1,5 +1,5 @@
 import { utimes } from 'node:fs/promises';
-import { listWriters, renewStandby, type WriterRecord } from '@etcd-ops/core';
+import { readWriter, renewStandby, type WriterRecord } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -50,7 +50,7 @@ test.for<[string, Scene, string]>([
   const renew = async ({ writer = '1'.repeat(16), ...fields }: Fields, at: Date): Promise<void> => {
     const defaults = { host: 'production', endpoints: ['http://127.0.0.1:1'], ttlMs: 180_000 };
     await repository.addWriter({ ...defaults, seenAt: at.toISOString(), writer, ...fields });
-    const { key } = (await listWriters(store, 'test')).find((one) => one.writer === writer)!;
+    const { key } = (await readWriter(store, { cluster: 'test', writer }))!;
     await utimes(scratch.file(key), at, at);
   };
   const sleep = async (ms: number): Promise<void> => {

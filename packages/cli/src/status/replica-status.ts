@@ -1,6 +1,6 @@
 import { copyLimitMs, type HealthProblem } from '@etcd-ops/health';
 import type { DestinationSpec, StatusAnswer } from '@etcd-ops/bus';
-import { describeStoreSpec, orError, readReceipt, receiptKey, type Inventory, type ObjectStore } from '@etcd-ops/core';
+import { describeStoreSpec, orError, readReceipt, type Inventory, type ObjectStore } from '@etcd-ops/core';
 
 type Destinations = NonNullable<StatusAnswer['clusters'][number]['destinations']>;
 
@@ -20,7 +20,7 @@ export async function readReplicas(
 ): Promise<ReplicaStatus> {
   const status: ReplicaStatus = { destinations: [], problems: [] };
   for (const { name, periodMs, store: location } of specs.filter(({ replica }) => replica)) {
-    const receipt = await orError(() => readReceipt(store, receiptKey(cluster, name)));
+    const receipt = await orError(() => readReceipt(store, { cluster, destination: name }));
     const lastCopyStart = receipt instanceof Error ? undefined : receipt?.startedAt;
     const copiedMs = lastCopyStart === undefined ? 0 : Date.parse(lastCopyStart);
     const uncopiedTimesMs = timelines

@@ -147,6 +147,11 @@ export function isStoreOutage(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && isStoreOutageCode(error.code);
 }
 
+/** Returns whether a store has answered a request with an error that waiting will not cure. */
+export function isStoreRefusal(error: unknown): error is EtcdOpsError {
+  return isEtcdOpsError(error) && error.code.startsWith('STORE_') && !isStoreOutageCode(error.code);
+}
+
 /** Runs work, and returns an operational error as a value. Only cancellation and bugs are thrown. */
 export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
   try {

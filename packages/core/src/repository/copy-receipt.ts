@@ -6,11 +6,14 @@ import {
   LaterFormatError,
   recordKind,
 } from '../base/checked-json.ts';
+import { collect } from '../base/collect.ts';
 import { countField, timeField } from '../base/document-fields.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
-import type { ObjectStore } from '../storage/common/object-store.ts';
+import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
+import { isEndedRecord } from './end-record.ts';
 import { clusterPrefix } from './keys/object-key.ts';
+import { currentOf, positionField, rewriteRecord } from './rewritten-record.ts';
 import { isMissingOrDamaged } from './unusable-record.ts';
 
 /** A `receipt` records the last complete copy to a secondary store. Both stores keep one, and no backup depends on it. */
@@ -18,6 +21,7 @@ const receiptSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('receipt'),
+    position: positionField(),
     /** A counter that increases with each copy. */
     sequence: countField(),
     host: z.string().max(1_000),
@@ -36,28 +40,75 @@ export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 
 const RECEIPT = recordKind('receipt', receiptSchema);
 
-/** Returns the key of a copy receipt: the one in the source store if `destination` is given, and otherwise the one in the copy. */
-export function receiptKey(cluster: string, destination?: string): string {
-  return `${clusterPrefix(cluster)}receipt/${destination === undefined ? 'received' : `sent-${destination}`}.json`;
+/** Names a copy receipt: the one in the source store if `destination` is given, and otherwise the one in the copy. */
+export interface ReceiptName {
+  cluster: string;
+  destination?: string | undefined;
+}
+
+interface ReadOptions {
+  /** A recent listing that includes the folder `receipt`. It saves a request, unless the receipt has moved since. */
+  listed?: Iterable<ObjectInfo> | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+const KEY = /^[^/]+\/receipt\/(received|sent-[\w-]+)(?:\.(\d{1,15}))?\.json$/;
+
+export function receiptKey(cluster: string, destination?: string, generation = 0): string {
+  return `${clusterPrefix(cluster)}receipt/${stemOf(destination)}${generation === 0 ? '' : `.${generation}`}.json`;
+}
+
+function stemOf(destination: string | undefined): string {
+  return destination === undefined ? 'received' : `sent-${destination}`;
 }
 
 export function isReceiptKey(key: string): boolean {
-  return /^[^/]+\/receipt\/(?:received|sent-[\w-]+)\.json$/.test(key);
+  return KEY.test(key);
+}
+
+/** Returns whether a listed object is the receipt in a copy. */
+export function isReceivedReceipt(info: ObjectInfo): boolean {
+  return isReceiptFor(undefined, info);
+}
+
+function isReceiptFor(destination: string | undefined, info: ObjectInfo): boolean {
+  return KEY.exec(info.key)?.[1] === stemOf(destination) && !isEndedRecord(info);
+}
+
+/** Returns the key that a copy receipt has at present, even if the receipt is damaged. */
+export async function findReceiptKey(
+  store: ObjectStore,
+  { cluster, destination }: ReceiptName,
+  { listed, signal }: ReadOptions = {},
+): Promise<string | undefined> {
+  const all = listed ?? (await collect(store.list(`${clusterPrefix(cluster)}receipt/`, signal && { signal })));
+  const generationOf = ({ key }: ObjectInfo): number => Number(KEY.exec(key)?.[2] ?? 0);
+  const keys = [...all].filter((info) => isReceiptFor(destination, info));
+  return currentOf(keys, (left, right) => generationOf(left) - generationOf(right))?.key;
 }
 
 /** Reads a copy receipt. A damaged receipt counts as absent, so that the next copy replaces it. */
 export async function readReceipt(
   store: ObjectStore,
-  key: string,
-  signal?: AbortSignal,
+  name: ReceiptName,
+  options: ReadOptions = {},
 ): Promise<CopyReceipt | undefined> {
-  try {
-    return decodeDocument(RECEIPT, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
-  } catch (error) {
-    // A receipt that a later release wrote must not be replaced as if it were damaged.
-    if (!isMissingOrDamaged(error) || error instanceof LaterFormatError) throw error;
-    return undefined;
+  const { listed, signal } = options;
+  let triedKey: string | undefined;
+  // The receipt may move between a listing and the read, so a failed read is followed by a new listing.
+  for (const listing of [listed, undefined]) {
+    const key = await findReceiptKey(store, name, { listed: listing, signal });
+    if (key === undefined && listing === undefined) break;
+    if (key === undefined || key === triedKey) continue;
+    triedKey = key;
+    try {
+      return decodeDocument(RECEIPT, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
+    } catch (error) {
+      // A receipt that a later release wrote must not be replaced as if it were damaged.
+      if (!isMissingOrDamaged(error) || error instanceof LaterFormatError) throw error;
+    }
   }
+  return undefined;
 }
 
 /** Returns the receipt of the last completed copy, or undefined if this repository is not a copy of another store's repository. */
@@ -67,7 +118,7 @@ export async function readReplicaReceipt(
   signal?: AbortSignal,
 ): Promise<CopyReceipt | undefined> {
   // Tolerate a denied read, because the credentials may be limited to the folder of another cluster.
-  const receipt = await readReceipt(store, receiptKey(cluster), signal).catch((error: unknown) => {
+  const receipt = await readReceipt(store, { cluster }, { signal }).catch((error: unknown) => {
     if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
     return undefined;
   });
@@ -75,11 +126,23 @@ export async function readReplicaReceipt(
   return receipt?.isPromoted === true ? undefined : receipt;
 }
 
+/** Writes a copy receipt, whose `position` must be that of the receipt that it replaces. */
 export async function writeReceipt(
   store: ObjectStore,
-  key: string,
+  { cluster, destination }: ReceiptName,
   receipt: CopyReceipt,
   signal?: AbortSignal,
 ): Promise<void> {
-  await store.put(key, encodeDocument(RECEIPT, receipt), signal && { signal });
+  await rewriteRecord(store, {
+    position: receipt.position,
+    keyOf: (generation) => receiptKey(cluster, destination, generation),
+    encode: (position) => encodeDocument(RECEIPT, { ...receipt, position }),
+    signal,
+  });
+}
+
+/** Returns a receipt that is to replace the stored receipt `before`, and therefore has its position. */
+export function replacing(before: CopyReceipt | undefined, receipt: CopyReceipt): CopyReceipt {
+  const { position: _, ...content } = receipt;
+  return { ...content, ...(before?.position && { position: before.position }) };
 }

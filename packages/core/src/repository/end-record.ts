@@ -1,11 +1,16 @@
 import { isEtcdOpsError } from '../base/errors.ts';
-import type { ObjectStore } from '../storage/common/object-store.ts';
+import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 
 /**
  * The placeholder that overwrites a retention record when an object lock prevents deleting the record. The placeholder is shorter than
  * every real record, so it can be recognised by its size in a listing.
  */
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
+
+/** Returns whether a listed object is only the placeholder for a record that could not be deleted. */
+export function isEndedRecord({ bytes }: Pick<ObjectInfo, 'bytes'>): boolean {
+  return bytes === ENDED_RECORD.length;
+}
 
 /**
  * Deletes a pin, hold or mark. Azure refuses to delete a locked blob, but allows a new version to replace it ("Version-level WORM policies

@@ -13,8 +13,8 @@ import { retentionRecordKey } from './keys/retention-key.ts';
 import { readClusterRecord } from './repository-records.ts';
 import { isDamagedRecord } from './unusable-record.ts';
 
-/** Matches a copy receipt, `<cluster>/receipt/sent-<destination>.json`, or a release note, which adds `_<pin id>` to the name. */
-const SENT = /^[^/]+\/receipt\/sent-([\w-]+?)(?:_(\d{13}-[0-9a-f]{8}))?\.json$/;
+/** Matches a copy receipt, `<cluster>/receipt/sent-<destination>[.<generation>].json`, or a release note, which has `_<pin id>`. */
+const SENT = /^[^/]+\/receipt\/sent-([\w-]+?)(?:_(\d{13}-[0-9a-f]{8})|\.\d+)?\.json$/;
 
 export interface PinRelease {
   noteKey: string;

@@ -20,7 +20,7 @@ import { listPromises, readPromise } from './promise-record.ts';
 import { lostSpans } from './planning/promised.ts';
 import { readDoubts } from './proofs/read-proofs.ts';
 import { readListedRecords } from './read-retention-records.ts';
-import type { ListedWriter } from './writers/read-writers.ts';
+import { currentWriters, type ListedWriter } from './writers/read-writers.ts';
 import { formerName } from './renamed-folder.ts';
 import { decodeTimelineRecord } from './repository-records.ts';
 import type { SummaryEntry } from './keys/summary-key.ts';
@@ -33,8 +33,8 @@ import type {
   UnavailableFull,
 } from './inventory.ts';
 import { unusableRecord } from './unusable-record.ts';
-import { STANDBY_ID_PREFIX } from './writers/writer-record.ts';
-import { isReceiptKey, receiptKey } from './copy-receipt.ts';
+import { isStandbyKey } from './writers/writer-record.ts';
+import { isReceiptKey, isReceivedReceipt } from './copy-receipt.ts';
 
 /** The full snapshots, manifests and archives of host files in a listing. */
 interface ListedHostFiles {
@@ -58,6 +58,7 @@ interface Listing {
   promises: string[];
   retentionRecords: ObjectInfo[];
   writers: ListedWriter[];
+  standbys: ObjectInfo[];
   summaries: SummaryEntry[];
   foreign: string[];
   displaced: Set<string>;
@@ -119,7 +120,8 @@ export async function readInventory(
     ...(promise && { promise }),
     ...(listing.displaced.size > 0 && { displaced: [...listing.displaced] }),
     ...(unavailable.length > 0 && { unavailable }),
-    ...Object.groupBy(listing.writers, ({ writer }) => (writer.startsWith(STANDBY_ID_PREFIX) ? 'standbys' : 'writers')),
+    ...(listing.writers.length > 0 && { writers: listing.writers }),
+    ...(listing.standbys.length > 0 && { standbys: listing.standbys }),
     ...(listing.receivedAtMs !== undefined && { receivedAtMs: listing.receivedAtMs }),
     ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
@@ -153,11 +155,11 @@ export async function listCluster(
     promises: [],
     retentionRecords: [],
     writers: [],
+    standbys: [],
     summaries: [],
     foreign: [],
     displaced: new Set(),
   };
-  const receivedKey = receiptKey(cluster);
   const isIgnored = onListed === undefined ? isWitnessOrFacts : undefined;
   for await (const found of store.list(clusterPrefix(cluster), {
     isIgnored,
@@ -166,7 +168,7 @@ export async function listCluster(
   })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
-    if (found.key === receivedKey) listing.receivedAtMs = found.modifiedAtMs;
+    if (isReceivedReceipt(found)) listing.receivedAtMs = Math.max(listing.receivedAtMs ?? 0, found.modifiedAtMs);
     else if (parsed === undefined) addUnparsed(listing, found.key);
     else if (parsed.kind === 'full') listing.fulls.set(found.key, { ...found, ...parsed });
     else if (parsed.kind === 'manifest') listing.manifests.set(parsed.fullKey, found);
@@ -176,11 +178,11 @@ export async function listCluster(
     else if (parsed.kind === 'proof') listing.proofs.push(found.key);
     else if (parsed.kind === 'promise') listing.promises.push(found.key);
     else if (['pin', 'hold', 'mark'].includes(parsed.kind)) listing.retentionRecords.push(found);
-    else if (parsed.kind === 'writer') listing.writers.push({ ...found, writer: parsed.writer });
+    else if (parsed.kind === 'writer') listing[isStandbyKey(found.key) ? 'standbys' : 'writers'].push(found);
     else if (parsed.kind === 'summary') listing.summaries.push({ ...parsed, key: found.key, bytes: found.bytes });
     else if (parsed.kind === 'timeline') listing.timelineRecords.set(parsed.timeline, found.key);
   }
-  return listing;
+  return { ...listing, writers: currentWriters(listing.writers) };
 }
 
 /** Sorts a key that `parseObjectKey` does not know. Notices and receipts are ours too, so they are not foreign. */

@@ -4,7 +4,7 @@ import { fetchAll, prefetch } from '../base/prefetch.ts';
 import { isUnavailable } from '../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX, LaterFormatError } from '../base/checked-json.ts';
-import { ENDED_RECORD } from './end-record.ts';
+import { ENDED_RECORD, isEndedRecord } from './end-record.ts';
 import { clusterPrefix, parseObjectKey } from './keys/object-key.ts';
 import type { RetentionRecordKind } from './keys/retention-key.ts';
 import { inPresentFolder } from './renamed-folder.ts';
@@ -67,7 +67,7 @@ export async function readListedRecords(
     // A locked record that no longer applies is overwritten with a short placeholder. Recognise placeholders by their size instead of
     // reading them, because an Azure container with object locks keeps thousands. Pins are the exception. They are always read, so that a
     // damaged pin that happens to have this size is not ignored.
-    const isPlaceholder = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
+    const isPlaceholder = kind !== 'pin' && isEndedRecord(info);
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
     return { info, kind, bytes: isPlaceholder ? ENDED_RECORD : await orError(get) };
   };

@@ -9,4 +9,5 @@ export { sampleIdentities, sampleRecipients } from '../formats/encryption/testin
 export { rowsOfHistory, writeModelStore, type ModelRow, type Operation } from '../formats/mvcc/testing/model-store.ts';
 export { TestRepository } from '../operations/restore/testing/repository-of.ts';
 export { faultyStore, type FaultyStore, type StoreFault } from '../storage/testing/faulty-store.ts';
+export { versionedStore } from '../storage/testing/versioned-store.ts';
 export { inventoryOf } from '../repository/testing/repository-samples.ts';

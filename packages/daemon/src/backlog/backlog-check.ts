@@ -6,7 +6,7 @@
  * backlog is replaced, they are deleted or set aside with it, and are then captured from etcd again.
  */
 import { fleetId, positionKey, positions, streamFacts, type Bus } from '@etcd-ops/bus';
-import { isEtcdOpsError, listWriters, openStore, type ObjectStore } from '@etcd-ops/core';
+import { isEtcdOpsError, isKeyOfWriter, listWriters, openStore, type ObjectStore } from '@etcd-ops/core';
 import { isDamage } from './compare-backlog.ts';
 import { discardBacklog, type DiscardOptions } from './discard-backlog.ts';
 import { findFirstBreak, hasWaiting, isReplaced, judgeBacklog } from './judge-backlog.ts';
@@ -42,9 +42,9 @@ export class BacklogCheck {
     const ownId = await fleetId(bus);
     const writers = await listWriters(store, cluster, { signal });
     // A successor is another daemon that has renewed its writer record since this one last did.
-    const ownWriteMs = writers.find(({ writer }) => writer === ownId)?.modifiedAtMs;
+    const ownWriteMs = writers.find(({ key }) => isKeyOfWriter(key, ownId))?.modifiedAtMs;
     const hasSuccessor = writers.some(
-      ({ writer, modifiedAtMs }) => writer !== ownId && modifiedAtMs >= (ownWriteMs ?? 0),
+      ({ key, modifiedAtMs }) => !isKeyOfWriter(key, ownId) && modifiedAtMs >= (ownWriteMs ?? 0),
     );
     const wroteLast = ownWriteMs !== undefined && !hasSuccessor;
     if (!wroteLast && (await this.#compareWithBackups(store, signal))) return true;

@@ -41,6 +41,7 @@ export async function announceStandby(
   let memberId: string | undefined;
   let seenHead: StandbyRecord['seen'];
   const hasNewHead = (): boolean => (writers.headAtRisk() ?? seenHead)?.revision !== seenHead?.revision;
+  let position: StandbyRecord['position'];
   let diskLack: Lack | undefined;
   let isMemberDown = false;
   let written: { record: StandbyRecord; atMs: number } | undefined;
@@ -56,10 +57,11 @@ export async function announceStandby(
     const memberOrAlone = answer ?? memberId;
     if (memberOrAlone === 'alone') return true;
     const store = await writers.openStore();
-    const enrolled =
+    const enrolled: Awaited<ReturnType<typeof enrolStandby>> =
       memberId === undefined ? await enrolStandby(store, cluster, memberOrAlone, signal) : { member: memberOrAlone };
     memberId = enrolled?.member;
     seenHead ??= enrolled?.seen;
+    position ??= enrolled?.position;
     if (memberId === undefined) return false;
     const facts = {
       host: hostname(),
@@ -72,9 +74,9 @@ export async function announceStandby(
       isInReserve: diskLack !== undefined,
       ...(seenHead && { seen: seenHead }),
     };
-    const record = { version: 1, kind: 'standby', ...facts, ...status } as const;
-    await renewStandby(store, cluster.name, record, signal);
-    written = { record, atMs: monotonicMs() };
+    const record = { version: 1, kind: 'standby', ...facts, ...status, ...(position && { position }) } as const;
+    position = await renewStandby(store, cluster.name, record, signal);
+    written = { record: { ...record, position }, atMs: monotonicMs() };
     return true;
   };
   while (!signal.aborted) {
@@ -110,18 +112,18 @@ async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<st
 }
 
 /**
- * Returns the etcd member to name in this host's standby record. If it returns no member, the record must not be written yet. `seen` is the
- * etcd revision that the record contained before this daemon started.
+ * Returns the etcd member to name in this host's standby record. If it returns no member, the record must not be written yet. `seen` and
+ * `position` are those that the record had before this daemon started.
  */
 async function enrolStandby(
   store: ObjectStore,
   cluster: ClusterSpec,
   member: string | undefined,
   signal: AbortSignal,
-): Promise<{ member: string | undefined; seen?: StandbyRecord['seen'] } | undefined> {
+): Promise<({ member: string | undefined } & Pick<StandbyRecord, 'seen' | 'position'>) | undefined> {
   const records = await readStandbys(store, cluster.name, { signal });
   const own = records.find(({ host }) => host === hostname());
-  if (own !== undefined || member === undefined) return { member: member ?? own?.member, seen: own?.seen };
+  if (own !== undefined || member === undefined) return { ...own, member: member ?? own?.member };
   // Do not enrol a host whose etcd has a different history than the backups.
   if ((await compareStoredEnd(store, cluster, { signal }))?.rows === 'other') return undefined;
   // A recreated container has a new host name, and leaves a standby record under its old name. So remove all other standby records for the

@@ -100,6 +100,7 @@ const RULES: Readonly<Record<ProblemId, RuleWithOverrides>> = {
   'standby-down': { per: 'host', delayMs: 2 * REBOOT_MS, causes: ['member-down'] },
   // The delay leaves time to copy new certificates or keys to one machine after another.
   'machine-unable': { per: 'host', delayMs: MINUTE_MS },
+  'lease-refused': { delayMs: MINUTE_MS, causes: ['storing'] },
   'repository-disputed': { obscures: ['history'], delayMs: ELECTION_MS },
   'nats-empty': { delayMs: MINUTE_MS },
   // `judgeNodes` reports the problem only after `NATS_NODE_MS`, so the whole delay is that of a reboot.

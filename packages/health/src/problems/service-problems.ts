@@ -1,8 +1,8 @@
-import { disputePin, type Dispute } from '@etcd-ops/core';
 import type { Failure, StandingFailure } from '@etcd-ops/bus';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import { generalTexts } from '@etcd-ops/texts/failures';
 import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
+import { WRITER_PROBLEMS } from './writer-problems.ts';
 
 const STALLED_PAGE = 'monitoring.md#backups-stand-still';
 const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
@@ -177,20 +177,6 @@ function describeLastDaemon({ host, state }: LastDaemon): ProblemTexts {
   };
 }
 
-function describeHungStandby(host: string): ProblemTexts {
-  return {
-    message: {
-      en: `The daemon on ${host} does not respond. Another daemon is active, but the backups may not be able to fail over to ${host}.`,
-      zh: `${host} 上的守护进程没有响应。另一个守护进程正在备份，但备份可能无法故障转移到 ${host}。`,
-    },
-    advice: {
-      en: 'If the problem persists, read the log of that daemon and restart it. Then check the status:',
-      zh: '若问题持续，请查看该守护进程的日志并重启它，然后再次查询：',
-    },
-    command: ['status'],
-  };
-}
-
 /** Describes that this machine has no access to the daemon or to NATS, which shows nothing about the services. */
 function describeUnreached(failure: Failure): ProblemTexts {
   const { cause, remedy } = describeCause(failure);
@@ -263,28 +249,7 @@ export const SERVICE_PROBLEMS = {
     }),
   }),
 
-  /**
-   * `isRecorded` is true if the standby is registered in the repository. Otherwise the standby is known only on its own host. `isHung` is
-   * true if its process runs, but does not respond.
-   */
-  'standby-down': problemKind<{ host: string; isRecorded?: boolean; isHung?: boolean }>({
-    severity: 'warning',
-    page: 'kubernetes.md#back-up-this-kubeadm-cluster',
-    describe: ({ host, isRecorded = false, isHung = false }) =>
-      isHung
-        ? describeHungStandby(host)
-        : {
-            message: {
-              en: `The standby daemon on ${host} is not running, so the backups cannot fail over to it.`,
-              zh: `主机 ${host} 的备用守护进程没有运行，因此备份无法故障转移到该主机。`,
-            },
-            advice: {
-              en: `Start \`etcd-ops snapshot\` or its service on that host${isRecorded ? '. If that daemon was removed permanently, retire it to clear this warning' : '. Then check the status'}:`,
-              zh: `请在该主机上启动 \`etcd-ops snapshot\` 或其服务${isRecorded ? '。若该守护进程已永久停用，请注销它' : '，然后再次查询'}：`,
-            },
-            command: isRecorded ? ['snapshot', `--retire-standby=${host}`] : ['status'],
-          },
-  }),
+  ...WRITER_PROBLEMS,
 
   /**
    * A machine cannot do its work. The error is in the field `reason`, because an error in `failure` would be treated as a fault of etcd or
@@ -307,35 +272,6 @@ export const SERVICE_PROBLEMS = {
         command: ['status'],
       };
     },
-  }),
-
-  'repository-disputed': problemKind<Omit<Dispute, 'before'>>({
-    severity: 'critical',
-    page: 'diverged.md#a-cloned-or-reverted-host',
-    describe: ({ host, rival, timeline, isSettled }) =>
-      isSettled
-        ? {
-            message: {
-              en: `The host ${host} was chosen to continue the backups, but the newest backups are still from ${rival}.`,
-              zh: `已选定由主机 ${host} 继续备份，但最新的备份仍来自 ${rival}。`,
-            },
-            advice: {
-              en: `The daemon on ${host} should become active within about three minutes. If it does not, start the daemon on ${host}, and stop the daemon on ${rival}. Then check the status:`,
-              zh: `${host} 上的守护进程应在约三分钟内成为活动守护进程。若没有，请启动它，并停止 ${rival} 上的守护进程，然后再次查询：`,
-            },
-            command: ['status'],
-          }
-        : {
-            message: {
-              en: `The host ${rival} has replaced ${host} as the backup host, but the etcd histories on the two hosts have diverged, so a restore requires you to choose between the backups of the two hosts.`,
-              zh: `主机 ${rival} 取代 ${host} 成为备份主机，但其 etcd 的历史已分叉，因此恢复时需要在两者中选择。`,
-            },
-            advice: (say) => ({
-              en: `If your clients use the etcd on the new host ${rival}, run ${say.command('unpin', disputePin('host', timeline))}. If they use the etcd on the previous host ${host}, run:`,
-              zh: `若真正的集群在新主机 ${rival} 上，请运行 ${say.command('unpin', disputePin('host', timeline))}。若在原主机 ${host} 上，请运行：`,
-            }),
-            command: ['unpin', disputePin('rival', timeline)],
-          },
   }),
 
   /** `storeFlags` has the flags that connect to the backup store. It is empty if no running restorer service knows the store's address. */

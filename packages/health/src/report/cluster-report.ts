@@ -55,6 +55,7 @@ export function buildReport(parts: ReportParts): ClusterReport {
     ...(owner === undefined ? {} : { watcher: owner.watcher, watchedSince: owner.since }),
     ...(startedAt === undefined ? {} : { startedAt }),
     ...(owner?.capture === undefined ? {} : { capture: owner.capture }),
+    ...(owner?.leaseRefusal && { leaseRefusal: owner.leaseRefusal }),
     ...(durable === undefined ? {} : { durable }),
     last: Object.fromEntries(Object.entries(last).map(([kind, done]) => [kind, summarizeTask(done)])),
     ...(proven === undefined ? {} : { proven }),

@@ -18,6 +18,7 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
     ...judgeMirrors(report),
     ...judgeDelivery(report),
     ...judgeClocks(report),
+    ...judgeLeaseRefusal(report),
     ...judgeMachines(report),
   ];
 }
@@ -215,6 +216,12 @@ function judgeDelivery({ undelivered = [] }: ClusterReport): HealthProblem[] {
 
 function judgeClocks({ capture }: ClusterReport): HealthProblem[] {
   return capture?.clockSkew === undefined ? [] : [{ id: 'clocks-differ', facts: capture.clockSkew }];
+}
+
+function judgeLeaseRefusal({ leaseRefusal }: ClusterReport): HealthProblem[] {
+  if (leaseRefusal === undefined) return [];
+  const { since, ...facts } = leaseRefusal;
+  return [{ id: 'lease-refused', since, facts }];
 }
 
 function judgeMachines({ unableMachines = [] }: ClusterReport): HealthProblem[] {

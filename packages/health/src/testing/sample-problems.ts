@@ -29,6 +29,10 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'more-deletions': { count: 2 },
   'no-daemon': {},
   'daemon-changing': { releasedBy: 'cp1' },
+  'lease-refused': {
+    host: 'cp1',
+    reason: { code: 'STORE_DENIED', message: 'AccessDenied' },
+  },
   'machine-unable': { host: 'backup-2', services: ['uploader', 'watcher'] },
   'standby-down': { host: 'cp2' },
   'repository-disputed': { host: 'cp1', rival: 'staging', timeline: 2, isSettled: false },

@@ -52,7 +52,7 @@ export const CAPTURE_EVENTS = {
   'writer-record-refused': [
     'warn',
     'Could not store the writer record',
-    'Backups continue. But if another cluster were backed up to this store under the same name, etcd-ops would not detect the conflict.',
+    'Backups continue. But if another cluster were backed up to this store under the same name, etcd-ops would not detect the conflict. If the store refuses the record, `status` reports `lease-refused`.',
   ],
   'writer-record-late': ['debug', 'Could not renew the writer record'],
   'fence-not-reviewed': ['debug', 'Could not review the fence'],

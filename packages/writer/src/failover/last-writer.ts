@@ -2,12 +2,12 @@ import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import {
   answerWithin,
-  encodeWriter,
   EtcdOpsError,
   firstFailure,
   isEtcdOpsError,
   isLiveWriter,
   probeWriting,
+  putWriter,
   renewalDueMs,
   responseTimeout,
   type Clock,
@@ -79,7 +79,7 @@ export class LastWriterCheck {
     // restarted.
     const { silentMs: _, ...record } = entry.record;
     const due = record.headRevision === undefined ? {} : { due: { revision: record.headRevision, at: record.seenAt } };
-    await (await writers.openStore()).put(entry.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
+    await putWriter(await writers.openStore(), { ...due, ...record, state: 'ended' }, { signal });
   }
 
   /**

@@ -66,6 +66,12 @@ export class WriterPoll {
     return this.#hasSeenRenewal ? this.#clock.now() - this.storeNowMs : 0;
   }
 
+  /** Returns when the last poll saw a lease renewed or ended for the last time, by the store's clock. */
+  lastRenewalMs({ except }: { except: string }): number {
+    const others = this.#entries.filter(({ writer, record }) => writer !== except && record.state !== 'claims');
+    return Math.max(0, ...others.map(({ modifiedAtMs }) => modifiedAtMs));
+  }
+
   noteOutage(): void {
     this.#outage = {};
   }
@@ -180,8 +186,8 @@ export class WriterPoll {
    * Corrects the estimate of the store's clock from a record's modification time. A changed record was written between the previous read
    * and now, so its time gives an upper and a lower bound for the clock difference.
    */
-  #correctStoreClock({ key, record, modifiedAtMs }: WriterEntry, previousReadMs: number): void {
-    const previous = this.#entries.find((entry) => entry.key === key)?.record;
+  #correctStoreClock({ writer, record, modifiedAtMs }: WriterEntry, previousReadMs: number): void {
+    const previous = this.#entries.find((entry) => entry.writer === writer)?.record;
     if (previous !== undefined && !isDeepStrictEqual(previous, record)) {
       this.#hasSeenRenewal = true;
       // The upper bound: the record was written after the previous read.

@@ -147,7 +147,9 @@ test.for([
     onFenced: () => undefined,
     onOutdated: () => undefined,
   });
-  expect(decodeWriter(await fence.stamp(await store.get(fence.key))).state).toBe(expected);
+  expect(
+    decodeWriter(await fence.stamp(await store.get(writerKey({ cluster: 'test', writer: TWIN.writer })))).state,
+  ).toBe(expected);
   expect((await files.readFencing())?.reason).toBe(expected === 'ended' ? 'diverged' : undefined);
 });
 

@@ -5,9 +5,9 @@ import type { WriterFence } from './writer-fence.ts';
 
 /**
  * Wraps a store so that each write and deletion first waits for `WriterFence.admit`. That check fails on a cloned host, or on a host that
- * was reverted to an older disk image. `fenceOf` returns the `WriterFence` of the repository that holds a key, if any. The wrapper also
- * adds a counter and a nonce to the daemon's own writer record (`fence.key`), so that the daemon can later tell whether it wrote that
- * record.
+ * was reverted to an older disk image. `fenceOf` returns the `WriterFence` of the repository that holds a key, if any. An upload is
+ * aborted if the host is fenced meanwhile. The wrapper also adds a counter and a nonce to the daemon's own writer record, so that the
+ * daemon can later tell whether it wrote that record.
  */
 export function fencedStore(store: ObjectStore, fenceOf: (key: string) => WriterFence | undefined): ObjectStore {
   const admit = async (key: string, signal?: AbortSignal): Promise<void> => {
@@ -16,20 +16,33 @@ export function fencedStore(store: ObjectStore, fenceOf: (key: string) => Writer
     using _ = signal && addAbortListener(signal, () => aborted.reject(cancelled(signal.reason)));
     await Promise.race([fenceOf(key)?.admit(), aborted.promise]);
   };
+  const write = async <Options extends { signal?: AbortSignal }, Result>(
+    key: string,
+    options: Options | undefined,
+    upload: (options: Options | undefined) => Promise<Result>,
+  ): Promise<Result> => {
+    await admit(key, options?.signal);
+    const fenced = fenceOf(key)?.fenced;
+    if (fenced === undefined) return await upload(options);
+    const signal = options?.signal === undefined ? fenced : AbortSignal.any([options.signal, fenced]);
+    try {
+      return await upload({ ...options!, signal });
+    } catch (error) {
+      throw fenced.aborted ? fenced.reason : error;
+    }
+  };
   const guarded: Pick<ObjectStore, 'put' | 'putFile' | 'putStream' | 'delete'> = {
     async put(key, body, options) {
-      await admit(key, options?.signal);
       const fence = fenceOf(key);
-      return await store.put(key, key === fence?.key ? await fence.stamp(body) : body, options);
-    },
-    async putFile(key, path, options) {
+      if (fence?.isOwnRecord(key, body) !== true) {
+        return await write(key, options, (given) => store.put(key, body, given));
+      }
+      // Stamping may fence this host, and the record must then still be written, because it ends the lease.
       await admit(key, options?.signal);
-      await store.putFile(key, path, options);
+      return await store.put(key, await fence.stamp(body), options);
     },
-    async putStream(key, source, options) {
-      await admit(key, options?.signal);
-      return await store.putStream(key, source, options);
-    },
+    putFile: (key, path, options) => write(key, options, (given) => store.putFile(key, path, given)),
+    putStream: (key, source, options) => write(key, options, (given) => store.putStream(key, source, given)),
     async delete(keys) {
       for (const fence of new Set(keys.map(fenceOf))) await fence?.admit();
       await store.delete(keys);

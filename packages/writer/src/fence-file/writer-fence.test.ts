@@ -1,7 +1,7 @@
 import { cp, mkdir, rm, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { Readable } from 'node:stream';
-import { encodeWriter, EtcdOpsError, LocalStore, type WriterRecord } from '@etcd-ops/core';
+import { EtcdOpsError, KEY_VERSIONS_MAX, LocalStore, putWriter, writerKey, type WriterRecord } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import type { StoredEnd } from '../evidence/stored-end.ts';
 import { expect, onTestFinished, test } from 'vitest';
@@ -75,11 +75,15 @@ async function createSite() {
         seenAt: AT,
         ttlMs: 180_000,
       };
-      await view.put(
-        fence.key,
-        encodeWriter({ version: 1, kind: 'writer', state: 'writes', ...OWN, ...facts, ...fields }),
-      );
-      await utimes(store.localPath(fence.key)!, new Date(nowMs), new Date(nowMs));
+      const record = await putWriter(view, {
+        version: 1,
+        kind: 'writer',
+        state: 'writes',
+        ...OWN,
+        ...facts,
+        ...fields,
+      });
+      await utimes(store.localPath(writerKey(record))!, new Date(nowMs), new Date(nowMs));
       nowMs += 5_000;
     };
     return { seen, end, files, view, renew, review, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
@@ -290,4 +294,84 @@ test.for([
 ] as const)('a writer with %s may be the original of this host: %s', ([, expected, fields]) => {
   const record = { host: 'elsewhere', endpoints: ['localhost:2379'], ...fields } as unknown as WriterRecord;
   expect(isPossibleOriginal(record)).toBe(expected);
+});
+
+/** The position from which the next renewal moves the record to the key of this generation. */
+const movingTo = (generation: number) => ({ position: { generation: generation - 1, versions: KEY_VERSIONS_MAX } });
+
+test('a host that moves its own record neither waits nor is fenced, also after a restart', async () => {
+  const { boot } = await createSite();
+  const host = boot('original');
+  await host.renew();
+  await host.renew(movingTo(1));
+  await host.renew({ ...movingTo(2), state: 'ended' });
+  const again = boot('original');
+  await again.write();
+  for (const { seen } of [host, again]) expect(seen).toEqual({ waitedMs: 0, isOutdated: false });
+});
+
+test('a clone from before a move is fenced, even if its original moves the record again during the wait', async () => {
+  const { boot, copyDisk } = await createSite();
+  const original = boot('original');
+  await original.renew();
+  await copyDisk();
+  await original.renew(movingTo(1));
+  const clone = boot('copy', { duringWait: () => original.renew(movingTo(2)) });
+  await expect(clone.write()).rejects.toMatchObject(IN_USE);
+  expect(await clone.files.readFencing()).toMatchObject({ reason: 'cloned' });
+  await original.write();
+});
+
+test('a disk image from before a move is outdated', async () => {
+  const { boot, copyDisk } = await createSite();
+  const original = boot('original');
+  await original.renew();
+  await copyDisk();
+  await original.renew({ ...movingTo(1), state: 'ended' });
+  const reverted = boot('copy');
+  await expect(reverted.write()).rejects.toMatchObject({ code: 'CANCELLED' });
+  expect(reverted.seen.isOutdated).toBe(true);
+});
+
+test.for([
+  ['deleted', false],
+  ['left behind', true],
+] as const)('a host that wakes up finds the other process, although its own key was %s', async ([, isLeft]) => {
+  const { boot, copyDisk, pass, store } = await createSite();
+  const sleeper = boot('original', { duringWait: () => other.renew({ position: { generation: 1, versions: 2 } }) });
+  await sleeper.renew();
+  await copyDisk();
+  const [key, writtenAt] = [writerKey(OWN), new Date(AT)];
+  const ownRecord = await store.get(key);
+  const other = boot('copy');
+  await other.renew(movingTo(1));
+  if (isLeft) {
+    await store.put(key, ownRecord);
+    await utimes(store.localPath(key)!, writtenAt, writtenAt);
+    pass(180_000);
+    await other.renew({ position: { generation: 1, versions: 1 } });
+  }
+  await expect(sleeper.write()).rejects.toMatchObject(IN_USE);
+});
+
+test('an upload that has begun is aborted when its host is fenced', async () => {
+  const { boot, copyDisk, store } = await createSite();
+  const host = boot('original', { duringWait: () => other.renew() });
+  await host.renew();
+  await copyDisk();
+  const [began, mayGoOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const content = async function* () {
+    yield Buffer.from('first');
+    began.resolve();
+    await mayGoOn.promise;
+    yield Buffer.from('second');
+  };
+  const upload = host.view.putStream('prod/large', content());
+  await began.promise;
+  const other = boot('copy');
+  await other.renew();
+  await expect(host.write()).rejects.toMatchObject(IN_USE);
+  mayGoOn.resolve();
+  await expect(upload).rejects.toMatchObject(IN_USE);
+  expect(await store.stat('prod/large')).toBeUndefined();
 });

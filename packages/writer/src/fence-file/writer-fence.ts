@@ -25,9 +25,12 @@ import {
   decodeWriter,
   encodeWriter,
   EtcdOpsError,
+  isEndedRecord,
+  isKeyOfWriter,
   isLiveWriter,
   pollUntil,
   readDisplacedHost,
+  readWriter,
   readWriters,
   renewalDueMs,
   writerKey,
@@ -77,8 +80,10 @@ const SAME_HOST_WAIT_MS_MAX = 65_000;
 const OWN_RECORDS_MAX = 64;
 
 export class WriterFence {
-  readonly key: string;
   readonly #options: WriterFenceOptions;
+  #fenced = new AbortController();
+  /** The key to which this process last wrote its writer record, and when that record expires by the wall clock. */
+  #place: { key: string; untilMs: number } | undefined;
   /** The `renewalId` of each writer record that this process wrote recently. */
   #ownRenewalIds: string[] = [];
   /** The `renewalId` of the stored record that passed the last check. */
@@ -90,7 +95,16 @@ export class WriterFence {
 
   constructor(options: WriterFenceOptions) {
     this.#options = options;
-    this.key = writerKey(options);
+  }
+
+  /** Is aborted when this host is fenced, so that uploads that have already begun end too. */
+  get fenced(): AbortSignal {
+    return this.#fenced.signal;
+  }
+
+  /** Returns whether an object is this daemon's writer record, which has to pass `stamp`. */
+  isOwnRecord(key: string, body: Uint8Array): boolean {
+    return isKeyOfWriter(key, this.#options.writer) && !isEndedRecord({ bytes: body.length });
   }
 
   /** Resolves when this process may write. @throws EtcdOpsError REPOSITORY_IN_USE, FENCE_UNREADABLE; STORE_..., CANCELLED. */
@@ -105,8 +119,9 @@ export class WriterFence {
    * Adds the next renewal count and a nonce to the writer record that is about to be uploaded, and saves the count in the state directory.
    */
   async stamp(body: Uint8Array): Promise<Buffer> {
-    const { files, writer, process } = this.#options;
+    const { files, writer, process, clock } = this.#options;
     const [saved, record] = [await files.readState(), decodeWriter(body)];
+    this.#place = { key: writerKey(record), untilMs: clock.now() + record.ttlMs };
     // Continue from the count in the state directory, even if the store has no writer record of this daemon. A missing record may reappear,
     // for example when a disk is remounted. If the count had restarted, that record would have a higher count, and the state directory
     // would look outdated.
@@ -147,6 +162,9 @@ export class WriterFence {
     // would fence that daemon.
     if (onOutdated === undefined) return refusal;
     await applyFenceRule(rule, { store, cluster, files, state: 'free', content });
+    this.#fenced.abort(refusal);
+    // The fence may be lifted while this process runs.
+    this.#fenced = new AbortController();
     onFenced(refusal);
     return refusal;
   }
@@ -200,7 +218,7 @@ export class WriterFence {
    */
   async #isInUse(record: WriterRecord, mayBeClone: boolean): Promise<boolean> {
     const { store, writer, clock, signal, compare, onWaiting } = this.#options;
-    const info = await store.stat(this.key);
+    const info = await store.stat(writerKey(record));
     if (info === undefined) return false;
     const nowMs = clock.now();
     // Waits until the record's next renewal is overdue, or for the boot of a possible original. A time in the future is capped at now.
@@ -229,10 +247,18 @@ export class WriterFence {
 
   /** Returns the writer record that is stored under this daemon's id, unless this process wrote it. */
   async #readForeignRecord(): Promise<WriterRecord | undefined> {
-    const { store, cluster, writer } = this.#options;
-    // Only the key matters here, so the size and time are placeholders.
-    const [entry] = await readWriters(store, cluster, [{ key: this.key, writer, bytes: 0, modifiedAtMs: 0 }]);
-    return entry === undefined || this.#ownRenewalIds.includes(renewalId(entry.record)) ? undefined : entry.record;
+    const { store, cluster, writer, clock } = this.#options;
+    const place = this.#place;
+    // A listing costs as much as twelve reads, so the known key is read directly. After a long pause, that key may be one that another
+    // process has left behind, because it could not delete it.
+    const [entry] =
+      place !== undefined && clock.now() < place.untilMs
+        ? await readWriters(store, cluster, [{ key: place.key, bytes: 0, modifiedAtMs: 0 }])
+        : [await readWriter(store, { cluster, writer })];
+    if (entry === undefined || this.#ownRenewalIds.includes(renewalId(entry.record))) return undefined;
+    // Another process may move the record at any time.
+    this.#place = undefined;
+    return entry.record;
   }
 }
 

@@ -1,5 +1,5 @@
 import { tryReadRecordedCluster } from '@etcd-ops/health/members';
-import { fleetId, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { fleetId, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeError,
   isAtSameAddress,
@@ -59,22 +59,25 @@ const FIRST_REVISIONS = new WeakMap<Bus, Map<string, number>>();
 /**
  * Checks the lease before a full snapshot is uploaded. While another writer is active, the snapshot is allowed only if it adds no new
  * revision, or if both writers are shown to back up the same cluster. For a cluster without deltas, no watcher acquires the lease, so this
- * function acquires it.
+ * function acquires it. Returns whether the snapshot was allowed beside another writer.
  * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
  */
-export async function guardFull(full: FullAgainstHistory, options: GuardedFull): Promise<void> {
+export async function guardFull(full: FullAgainstHistory, options: GuardedFull): Promise<{ isBesideOther: boolean }> {
   const { spec, bus, store, clock, logger, clusterId, signal } = options;
   const { revision, anchor, compared, isWatched, timeline } = full;
   const cluster = { clusterId: clusterId.toString(16), timeline };
   const ownEtcd = { ...cluster, endpoints: spec.endpoints };
   // A writer that reaches etcd at the same address backs up the same cluster, and so is no rival.
-  const rivals = (await findRivals(options)).filter((entry) => !isAtSameAddress(entry, ownEtcd));
-  const addsNoRevision = compared && anchor !== undefined && revision <= anchor.revision;
+  const others = await findRivals(options);
+  const rivals = others.filter((entry) => !isAtSameAddress(entry, ownEtcd));
+  const isAtAnchor = compared && anchor !== undefined && revision <= anchor.revision;
+  // The anchor may be a change that this writer has captured but not uploaded. The other writer may have a different one at that revision.
+  const addsNoRevision = isAtAnchor && !(isWatched && rivals.length > 0 && (await isInBacklog(revision, options)));
   const isSameCluster = async (): Promise<boolean> =>
     options.isGuest === true ? await isCapturedByWriter(full, options) : provesOneCluster(full, options);
   if (rivals.length > 0 && !addsNoRevision && !(await isSameCluster())) throw inUseError(rivals, options);
   // The lease is not taken if a watcher does that, or if the snapshot was allowed only because it adds nothing.
-  if (isWatched || (rivals.length > 0 && addsNoRevision)) return;
+  if (isWatched || (rivals.length > 0 && addsNoRevision)) return { isBesideOther: others.length > 0 };
   const writer = await fleetId(bus);
   const memberList = await options.etcd?.memberList({ signal }).catch(() => undefined);
   const members =
@@ -85,9 +88,15 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
       writerFacts(spec, { writer, isAlone: false, seenAtMs: clock.now(), cluster: { ...cluster, ...members } }),
     ttlMs: () => UNWATCHED_TTL_MS,
     clock,
-    onProblem: (reason) => logger.warn('writer-record-refused', { cluster: spec.name, reason }),
+    onProblem: (error) => logger.warn('writer-record-refused', { cluster: spec.name, reason: describeError(error) }),
   });
   await lease.take('same-cluster', signal);
+  return { isBesideOther: others.length > 0 };
+}
+
+async function isInBacklog(revision: number, { bus, spec }: GuardedFull): Promise<boolean> {
+  const uploaded = (await positions(bus).get(positionKey(spec.name)))?.value;
+  return uploaded !== undefined && uploaded.revision < revision;
 }
 
 /** Returns the error for a full snapshot that does not continue the existing backups, if another writer is active in the repository. */

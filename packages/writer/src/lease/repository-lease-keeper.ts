@@ -1,8 +1,9 @@
-import { clusterKey, clusterSpecs, fleetId, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, fleetId, type ClusterSpec, type LeaseRefusal } from '@etcd-ops/bus';
 import {
   backoffMs,
   describeError,
   isEtcdOpsError,
+  isKeyOfWriter,
   responseTimeout,
   type ClockSkew,
   type ListedWriter,
@@ -129,6 +130,10 @@ export class RepositoryLeaseKeeper {
     return this.#lease?.clockSkew;
   }
 
+  get refusal(): LeaseRefusal | undefined {
+    return this.#lease?.refusal;
+  }
+
   /** This installation's most recent writer record that the store has accepted. */
   get stored(): WriterRecord | undefined {
     return this.#lease?.stored;
@@ -169,7 +174,7 @@ export class RepositoryLeaseKeeper {
     const lease = await this.#openLease();
     this.#options.content.noteConnected(seen);
     if (lease.isHeld) return;
-    const ownEntry = listed.find(({ writer }) => writer === this.#writer);
+    const ownEntry = listed.find(({ key }) => isKeyOfWriter(key, this.#writer));
     const others = listed.some((entry) => entry !== ownEntry) ? await lease.others(signal) : [];
     // The watcher has reconnected since the divergence, so changes from here on count as proof again.
     if (this.#headAtConflict === Infinity) this.#headAtConflict = seen.headRevision;
@@ -337,8 +342,9 @@ export class RepositoryLeaseKeeper {
       },
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,
-      onProblem: (reason) => {
+      onProblem: (error) => {
         this.#failedRenewals++;
+        const reason = describeError(error);
         // Remove the request id from the reason. The id differs for each request, so every repetition of a failure would be logged as a new
         // failure.
         const problem = reason.replace(/, request \S+/, '');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import {
   cancelled,
+  describeError,
   encodeWriter,
   isLiveWriter,
   listWriters,
@@ -66,7 +67,7 @@ interface Setup {
   clock?: Clock;
   facts?: Partial<WriterFacts>;
   monotonicMs?: () => number;
-  onProblem?: (reason: string) => void;
+  onProblem?: (error: unknown) => void;
 }
 
 function leaseOf(writer: string, { at = store, clock = clockWith(), facts, ...rest }: Setup = {}): RepositoryLease {
@@ -314,7 +315,7 @@ test('a store that accepts no record does not stop backups', async () => {
       return typeof value === 'function' ? value.bind(target) : value;
     },
   });
-  const lease = leaseOf(FIRST, { at: refusing, onProblem: (reason) => problems.push(reason) });
+  const lease = leaseOf(FIRST, { at: refusing, onProblem: (error) => problems.push(describeError(error)) });
   await lease.take('other-history');
   // The store has no record that would show this writer to others.
   expect(lease.isHeld).toBe(false);

@@ -1,12 +1,16 @@
+import { failureOf, type LeaseRefusal } from '@etcd-ops/bus';
 import {
-  describeError,
-  encodeWriter,
   isAtSameAddress,
   isEtcdOpsError,
+  isKeyOfWriter,
+  isStoreOutage,
+  isStoreRefusal,
   isLiveWriter,
   liftFence,
   listWriters,
   mayReturn,
+  putWriter,
+  readWriter,
   readWriters,
   SkewMeter,
   withFencingWriter,
@@ -17,6 +21,7 @@ import {
   type ClockSkew,
   type EtcdOpsError,
   type ObjectStore,
+  type RecordPosition,
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
@@ -36,7 +41,7 @@ export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 /** The fields of a writer record that describe the writer and the cluster. `RepositoryLease` sets the other fields. */
 export type WriterFacts = Omit<
   WriterRecord,
-  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former'
+  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former' | 'position'
 >;
 
 export interface RepositoryLeaseOptions {
@@ -48,7 +53,7 @@ export interface RepositoryLeaseOptions {
   /**
    * Called when the store rejects this installation's writer record. Without the record, other daemons and fleets cannot detect this one.
    */
-  onProblem?: (reason: string) => void;
+  onProblem?: (error: unknown) => void;
   monotonicMs?: () => number;
 }
 
@@ -89,7 +94,10 @@ export class RepositoryLease {
   #writtenAtMs: number | undefined;
   /** This installation's writer record as it was in the store before this object overwrote it, or null if there was no record. */
   #previousRecord: WriterRecord | null | undefined;
+  /** The position of this installation's record in the store, and when this object last read or wrote it, by the monotonic clock. */
+  #place: { position: RecordPosition | undefined; atMs: number } = { position: undefined, atMs: -Infinity };
   #firstTimeline = Infinity;
+  #refusal: LeaseRefusal | undefined;
   /**
    * True once the lease was refused because another daemon or fleet was active. From then on, a competitor that has just stopped also
    * blocks the lease, because it may only be restarting.
@@ -117,6 +125,11 @@ export class RepositoryLease {
   /** The most recent writer record that the store is known to have accepted. */
   get stored(): WriterRecord | undefined {
     return this.#previousRecord ?? undefined;
+  }
+
+  /** Set from the time that the store refuses the writer record, until it accepts a renewal again. An outage is no refusal. */
+  get refusal(): LeaseRefusal | undefined {
+    return this.#refusal;
   }
 
   /** Set while this host's clock is known to differ from the store's. */
@@ -200,9 +213,14 @@ export class RepositoryLease {
   async own(signal?: AbortSignal): Promise<WriterRecord | undefined> {
     const { store, facts } = this.#options;
     const { cluster, writer } = facts();
-    const own = { key: writerKey({ cluster, writer }), writer, bytes: 0, modifiedAtMs: 0 };
-    const [entry] = await readWriters(store, cluster, [own], { signal });
-    return entry?.record;
+    const record = (await readWriter(store, { cluster, writer, signal }))?.record;
+    const [known, stored] = [this.#place.position, record && positionOf(record)];
+    // This object also counts the requests that had no clear outcome, so its own count may be the higher one.
+    const isKnownAhead =
+      known !== undefined && known.generation === stored?.generation && known.versions > stored.versions;
+    this.#place = { position: isKnownAhead ? known : (stored ?? known), atMs: this.#monotonicMs() };
+    this.#noteFirstRecord(record);
+    return record;
   }
 
   /**
@@ -214,12 +232,12 @@ export class RepositoryLease {
     const { store, facts, clock } = this.#options;
     const { cluster, writer } = facts();
     const listed = await listWriters(store, cluster, { signal });
-    const ownEntry = listed.find((entry) => entry.writer === writer);
+    const ownEntry = listed.find(({ key }) => isKeyOfWriter(key, writer));
     // The modification time of this writer's last write shows the store's clock.
     if (ownEntry !== undefined && this.#writtenAtMs !== undefined) {
       this.#storeAheadMs = ownEntry.modifiedAtMs - this.#writtenAtMs;
     }
-    const others = listed.filter((entry) => entry.writer !== writer);
+    const others = listed.filter((entry) => entry !== ownEntry);
     const nowMs = this.#storeAheadMs === undefined ? clock.now() : this.#monotonicMs() + this.#storeAheadMs;
     const all = await readWriters(store, cluster, others, { signal });
     const live = all.filter((entry) => isLiveWriter(entry, nowMs) || (returning && mayReturn(entry, nowMs)));
@@ -279,13 +297,21 @@ export class RepositoryLease {
     };
   }
 
-  /** Reads the record that this writer wrote in an earlier run. The record is read only at the first call. */
-  async #loadPreviousRecord(signal: AbortSignal | undefined): Promise<void> {
+  /**
+   * Reads this installation's record, unless this object has recently read or written it. An earlier run, or another watcher of the fleet,
+   * may have moved the record.
+   */
+  async #loadOwnRecord(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#monotonicMs() - this.#place.atMs < this.#options.ttlMs()) return;
+    await this.own(signal).catch((error: unknown) => {
+      if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
+    });
+  }
+
+  /** Takes over the facts that outlast a restart from the record of an earlier run. Only the first call has an effect. */
+  #noteFirstRecord(record: WriterRecord | undefined): void {
     if (this.#previousRecord !== undefined) return;
-    this.#previousRecord =
-      (await this.own(signal).catch((error: unknown) => {
-        if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
-      })) ?? null;
+    this.#previousRecord = record ?? null;
     this.#skewMeter.period = this.#previousRecord?.skew;
     // Ignore a record in the state `claims`. Its writer had only asked for the lease, and may never have uploaded anything.
     if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
@@ -297,11 +323,10 @@ export class RepositoryLease {
    * because a restore on another host can learn the skew only from that record.
    */
   async #writeAndCompareClocks(signal: AbortSignal | undefined): Promise<void> {
-    const { store, facts } = this.#options;
     const began = await this.#write('writes', signal);
     if (began === undefined || !this.#skewMeter.isDue) return;
     // If this request fails, the comparison of the clocks remains due, and the next renewal repeats it.
-    const statRequest = store.stat(writerKey(facts())).catch(() => undefined);
+    const statRequest = this.#options.store.stat(writerKey(this.stored!)).catch(() => undefined);
     const stored = await withTimeout(statRequest, STAT_TIMEOUT_MS, { signal });
     const hasChanged = stored !== undefined && this.#skewMeter.note(began, stored.modifiedAtMs);
     if (hasChanged && this.isHeld) await this.#write('writes', signal);
@@ -313,12 +338,11 @@ export class RepositoryLease {
     signal?: AbortSignal,
     extraFields: Pick<WriterRecord, 'graceMs'> = {},
   ): Promise<ClockReading | undefined> {
-    const { store, onProblem } = this.#options;
-    await this.#loadPreviousRecord(signal);
-    const record = { ...this.#buildRecord(state), ...extraFields };
+    await this.#loadOwnRecord(signal);
+    let record: WriterRecord = { ...this.#buildRecord(state), ...extraFields };
     const [atMs, wallMs] = [this.#monotonicMs(), this.#options.clock.now()];
     try {
-      await store.put(writerKey(record), encodeWriter(record), signal === undefined ? {} : { signal });
+      record = await this.#put(record, signal);
       this.#writtenAtMs = atMs;
       // The next call of `others` measures the store's clock again.
       this.#storeAheadMs = undefined;
@@ -332,7 +356,11 @@ export class RepositoryLease {
         throw error;
       }
       // Any other failure is only reported, and leaves the lease unrenewed.
-      onProblem?.(describeError(error));
+      if (isStoreRefusal(error)) {
+        const since = this.#refusal?.since ?? new Date(wallMs).toISOString();
+        this.#refusal = { since, host: record.host, reason: failureOf(error) };
+      }
+      this.#options.onProblem?.(error);
       return undefined;
     }
     if (state !== 'writes') return undefined;
@@ -342,7 +370,24 @@ export class RepositoryLease {
     this.#firstTimeline = record.firstTimeline ?? record.timeline;
     this.#previousRecord = record;
     this.#wasRefused = false;
+    this.#refusal = undefined;
     return { wallMs, monotonicMs: atMs };
+  }
+
+  /** Stores a record in place of the previous one, and notes where it is. */
+  async #put(record: WriterRecord, signal?: AbortSignal): Promise<WriterRecord> {
+    const { position } = this.#place;
+    try {
+      const stored = await putWriter(this.#options.store, { ...record, ...(position && { position }) }, { signal });
+      this.#place = { position: stored.position, atMs: this.#monotonicMs() };
+      return stored;
+    } catch (error) {
+      // Such a request may have stored a version. Counting it also moves the record if a store answers with 5xx at its limit.
+      if (position !== undefined && position.versions > 1 && isStoreOutage(error)) {
+        this.#place.position = { ...position, versions: position.versions + 1 };
+      }
+      throw error;
+    }
   }
 
   /**
@@ -351,11 +396,11 @@ export class RepositoryLease {
    */
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
-    const key = writerKey(facts());
+    const { position } = this.#place;
+    const key = writerKey({ ...facts(), ...(position && { position }) });
     const { graceMs: _, ...before } = this.#previousRecord ?? this.#buildRecord('claims');
     this.#writtenAtMs = this.#monotonicMs();
-    const withdrawal =
-      before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
+    const withdrawal = before.state === 'claims' ? store.delete([key]) : this.#put({ ...before, state: 'ended' });
     // Ignore errors. If the request for the lease cannot be deleted, because of a missing permission or an object lock, it expires by
     // itself.
     await withdrawal.catch(() => undefined);
@@ -364,8 +409,15 @@ export class RepositoryLease {
   /** Remembers that the lease was refused, and returns the error to throw. */
   #refuse(rivals: readonly WriterEntry[]): EtcdOpsError {
     this.#wasRefused = true;
+    // This writer no longer renews its record, so it would never learn that the store accepts it again.
+    this.#refusal = undefined;
     return repositoryInUse(this.#options.store, this.#options.facts(), rivals);
   }
+}
+
+/** Returns where a stored record is. One from version 0.11 has no position, but has replaced a claim unless it is one. */
+function positionOf({ position, state }: WriterRecord): RecordPosition {
+  return position ?? { generation: 0, versions: state === 'claims' ? 1 : 2 };
 }
 
 /**

@@ -46,7 +46,10 @@ const FACTS = {
 };
 
 /** Other problems have a fact of the same name, with another type. */
-const OWN_FACTS: Record<string, object> = { 'state-not-moved': { reason: TEXT } };
+const OWN_FACTS: Record<string, object> = {
+  'state-not-moved': { reason: TEXT },
+  'lease-refused': { reason: { code: 'STORE_DENIED', message: 'AccessDenied' } },
+};
 
 const textOf = (id: string, facts: object): string =>
   describeForKubectl({ id, facts: { ...FACTS, ...OWN_FACTS[id], ...facts } } as HealthProblem, CONTEXT);

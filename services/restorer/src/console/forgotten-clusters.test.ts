@@ -1,5 +1,5 @@
 import { utimesSync } from 'node:fs';
-import { listWriters, LocalStore, systemClock } from '@etcd-ops/core';
+import { LocalStore, readWriter, systemClock } from '@etcd-ops/core';
 import { RepositoryLease } from '@etcd-ops/writer';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -46,7 +46,7 @@ test.for<[string, Written[], boolean]>([
     await new RepositoryLease({ store, facts: () => facts, ttlMs: () => 3 * MINUTE_MS, clock: systemClock }).take(
       'same-cluster',
     );
-    const { key } = (await listWriters(store, cluster)).find(({ writer }) => writer === own.writer)!;
+    const { key } = (await readWriter(store, { cluster, writer: own.writer }))!;
     utimesSync(dir.file(key), at, at);
   };
   await write('prod', { writer: LOST, minutesAgo: 60 });

@@ -3,6 +3,7 @@ import {
   fetchAll,
   isEtcdOpsError,
   listFolders,
+  isKeyOfWriter,
   listWriters,
   readWriters,
   renewalDueMs,
@@ -51,7 +52,7 @@ export async function findForgotten(
   ).flat();
   const stoppedTogether = ({ writer, modifiedAtMs, record }: WriterEntry): boolean =>
     writersOfOwnClusters.some(
-      (one) => one.writer === writer && Math.abs(one.modifiedAtMs - modifiedAtMs) <= record.ttlMs,
+      (one) => isKeyOfWriter(one.key, writer) && Math.abs(one.modifiedAtMs - modifiedAtMs) <= record.ttlMs,
     );
   return stopped.filter(stoppedTogether).map(({ record }) => record.cluster);
 }

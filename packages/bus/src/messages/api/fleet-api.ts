@@ -5,7 +5,7 @@ import { unableMachineSchema } from '../instance.ts';
 import { mirrorReportSchema } from '../mirror-report.ts';
 import { lastApplySchema } from '../last-apply.ts';
 import { deliverySchema } from '../notice.ts';
-import { captureFactsSchema } from '../owner.ts';
+import { captureFactsSchema, leaseRefusalSchema } from '../owner.ts';
 import { blockedSchema } from '../tasks/summaries/retention-summaries.ts';
 import { lostKeysSchema } from '../tasks/summaries/upload-summaries.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
@@ -155,6 +155,7 @@ export const clusterReportSchema = z.object({
   /** When the capture first began to start. Without `watcher`, it means that a running watcher is about to take the cluster. */
   startedAt: isoTimeSchema.exactOptional(),
   capture: captureFactsSchema.exactOptional(),
+  leaseRefusal: leaseRefusalSchema.exactOptional(),
   durable: durableStateSchema.exactOptional(),
   last: z.record(z.string(), finishedSchema),
   proven: provenSchema.exactOptional(),

@@ -76,7 +76,8 @@ export interface CopyOptions extends HistoryOptions {
   /** Limit on the bytes read per second. */
   bytesPerSecondMax?: number | undefined;
   clock?: Clock;
-  onListed?: (sides: CopySides) => void;
+  /** Called before anything is copied. An error ends the copy. */
+  onListed?: (sides: CopySides) => Promise<void> | void;
   onProgress?: (progress: CopyProgress) => void;
 }
 
@@ -125,7 +126,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     source: await readSide(source, cluster, signal),
     target: await readSide(target, cluster, signal),
   };
-  options.onListed?.(sides);
+  await options.onListed?.(sides);
   await requireSameHistory(sides, options);
   const warnings = warningsOfNewest(sides.source.inventory, scope);
   const planning: CopyPlanOptions = {

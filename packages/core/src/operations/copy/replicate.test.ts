@@ -1,12 +1,20 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { clusterRecordKey } from '../../repository/keys/object-key.ts';
 import { pendingReleases } from '../../repository/pin-releases.ts';
 import { encodeClusterRecord } from '../../repository/repository-records.ts';
 import { faultyStore } from '../../storage/testing/faulty-store.ts';
-import { readReceipt, receiptKey, writeReceipt, type CopyReceipt } from '../../repository/copy-receipt.ts';
+import {
+  readReceipt,
+  readReplicaReceipt,
+  receiptKey,
+  writeReceipt,
+  type CopyReceipt,
+} from '../../repository/copy-receipt.ts';
+import { KEY_VERSIONS_MAX } from '../../repository/rewritten-record.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { minute, putFull, SAMPLE_CLUSTER as cluster } from '../../repository/testing/repository-samples.ts';
@@ -168,15 +176,45 @@ test.for<[Partial<CopyReceipt> | undefined, Partial<CopyReceipt>, boolean]>([
   expect(followsOther({ sent: sent as CopyReceipt, received: received as CopyReceipt }, 'cp1')).toBe(expected);
 });
 
+test('receipts move to new keys, and still keep a clone of the source out of the replica', async () => {
+  await using stores = await TwoStores.make(FULLS);
+  const { source, target } = stores;
+  await send(stores);
+  const clone = new LocalStore(join(stores.directory, 'clone'));
+  cpSync(join(stores.directory, 'source'), join(stores.directory, 'clone'), { recursive: true });
+  for (const [store, name] of [
+    [source, { cluster, destination: 'far' }],
+    [target, { cluster }],
+  ] as const) {
+    const position = { generation: 0, versions: KEY_VERSIONS_MAX - 1 };
+    await writeReceipt(store, name, { ...(await readReceipt(store, name))!, position });
+  }
+  await send(stores);
+  await send(stores);
+  const keysIn = async (store: ObjectStore) => (await collect(store.list(`${cluster}/receipt/`))).map(({ key }) => key);
+  expect(await keysIn(source)).toEqual([`${cluster}/receipt/sent-far.1.json`]);
+  expect(await keysIn(target)).toEqual([`${cluster}/receipt/received.1.json`]);
+  expect(await readReplicaReceipt(target, cluster)).toMatchObject({ sequence: 3 });
+  expect(await readInventory(target, cluster)).toMatchObject({ foreign: [], receivedAtMs: expect.any(Number) });
+  await expect(send({ source: clone, target })).rejects.toMatchObject({ facts: { key: (await keysIn(target))[0] } });
+
+  await removePin(source, { cluster, id: await pin(source, 10) });
+  expect(pendingReleases(cluster, await keysIn(source))).toMatchObject([{ destination: 'far' }]);
+});
+
 test('a damaged receipt is no way into a replica that has become a first store', async () => {
   await using stores = await TwoStores.make(FULLS);
   const { source, target } = stores;
   await send(stores);
   await source.put(receiptKey(cluster, 'far'), Buffer.from('torn'));
-  await writeReceipt(target, receiptKey(cluster), {
-    ...(await readReceipt(target, receiptKey(cluster)))!,
-    isPromoted: true,
-  });
+  await writeReceipt(
+    target,
+    { cluster },
+    {
+      ...(await readReceipt(target, { cluster }))!,
+      isPromoted: true,
+    },
+  );
   await expect(send(stores)).rejects.toMatchObject({ code: 'STORE_EXISTS' });
 });
 

@@ -7,10 +7,18 @@
 import { hostname } from 'node:os';
 import { systemClock } from '../../base/clock.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
-import { readReceipt, receiptKey, writeReceipt, type CopyReceipt } from '../../repository/copy-receipt.ts';
-import { ENDED_RECORD, endRecord } from '../../repository/end-record.ts';
+import {
+  findReceiptKey,
+  readReceipt,
+  receiptKey,
+  replacing,
+  writeReceipt,
+  type CopyReceipt,
+} from '../../repository/copy-receipt.ts';
+import { endRecord, isEndedRecord } from '../../repository/end-record.ts';
 import { pendingReleases, type PinRelease } from '../../repository/pin-releases.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import type { CopySides } from './copy-plan.ts';
 import { copyRepository, type CopyOptions, type CopyReport } from './copy-repository.ts';
 
 export interface ReplicaOptions extends Pick<CopyOptions, 'source' | 'target' | 'cluster' | 'signal'> {
@@ -26,11 +34,13 @@ type Receipts = Record<'sent' | 'received', CopyReceipt | undefined>;
 export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onListed'>): Promise<CopyReport> {
   const { source, target, cluster, destination, host = hostname(), clock = systemClock, signal } = options;
   const startedAt = new Date(clock.now()).toISOString();
-  await requireOwnReplica(options);
+  let listed: CopySides | undefined;
   let releases: PinRelease[] = [];
   const report = await copyRepository({
     ...options,
-    onListed: (sides) => {
+    onListed: async (sides) => {
+      listed = sides;
+      await requireOwnReplica(options, sides);
       releases = pendingReleases(cluster, sides.source.objects.keys()).filter((one) => one.destination === destination);
     },
   });
@@ -38,7 +48,7 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   if (isPartial) return report;
 
   // Read the receipts again, because another copy from the same source may have finished in the meantime.
-  const { sent, received } = await requireOwnReplica(options);
+  const { sent, received } = await requireOwnReplica(options, listed);
   // Each pin that was removed in the source has left a note there. Remove the pin from the off-site copy, and then delete the note.
   for (const { pinKey, noteKey } of releases) {
     await ifPermitted(async () => {
@@ -52,8 +62,8 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   const sequence = Math.max(sent?.sequence ?? 0, (received?.sequence ?? 0) + 1);
   const receipt: CopyReceipt = { version: 1, kind: 'receipt', sequence, host, startedAt, pins: [] };
   await ifPermitted(async () => {
-    await writeReceipt(source, receiptKey(cluster, destination), receipt, signal);
-    await writeReceipt(target, receiptKey(cluster), receipt, signal);
+    await writeReceipt(source, { cluster, destination }, replacing(sent, receipt), signal);
+    await writeReceipt(target, { cluster }, replacing(received, receipt), signal);
   });
   return report;
 }
@@ -62,15 +72,13 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
  * Reads the receipts from both stores. The off-site copy's receipt is read first, because a copy writes the source's receipt first. In this
  * order, a concurrent copy cannot make the off-site copy appear newer than the source.
  */
-export async function readReceipts({
-  source,
-  target,
-  cluster,
-  destination,
-  signal,
-}: ReplicaOptions): Promise<Receipts> {
-  const received = await readReceipt(target, receiptKey(cluster), signal);
-  return { received, sent: await readReceipt(source, receiptKey(cluster, destination), signal) };
+export async function readReceipts(
+  { source, target, cluster, destination, signal }: ReplicaOptions,
+  sides?: CopySides,
+): Promise<Receipts> {
+  const received = await readReceipt(target, { cluster }, { listed: sides?.target.objects.values(), signal });
+  const sent = await readReceipt(source, { cluster, destination }, { listed: sides?.source.objects.values(), signal });
+  return { received, sent };
 }
 
 /**
@@ -86,15 +94,16 @@ export function followsOther({ sent, received }: Receipts, host: string | undefi
 }
 
 /** @throws EtcdOpsError STORE_EXISTS if the off-site copy belongs to a different source store; STORE_.... */
-export async function requireOwnReplica(options: ReplicaOptions): Promise<Receipts> {
-  const receipts = await readReceipts(options);
+export async function requireOwnReplica(options: ReplicaOptions, sides?: CopySides): Promise<Receipts> {
+  const receipts = await readReceipts(options, sides);
   if (!followsOther(receipts, options.host ?? hostname())) return receipts;
-  const { host, startedAt, isPromoted } = receipts.received!;
+  const { host, startedAt, isPromoted, position } = receipts.received!;
   // The source's receipt is unreadable or missing. Even a damaged receipt shows that this store was copied to this destination before, so
   // the copy is allowed if the receipt exists.
-  const sentKey = receiptKey(options.cluster, options.destination);
-  if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
-  const [location, key] = [options.target.description, receiptKey(options.cluster)];
+  if (receipts.sent === undefined && isPromoted !== true && (await findReceiptKey(options.source, options))) {
+    return receipts;
+  }
+  const [location, key] = [options.target.description, receiptKey(options.cluster, undefined, position?.generation)];
   throw new EtcdOpsError('STORE_EXISTS', {
     message: {
       en: `${location} received its last backups from a different store than the source of this copy. The host ${host} copied those backups at ${startedAt}`,
@@ -111,7 +120,7 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
 /** Returns whether a pin exists. A removed pin may remain as an `ENDED_RECORD`, which is recognised by its size. */
 async function hasPin(store: ObjectStore, key: string): Promise<boolean> {
   const found = await store.stat(key);
-  return found !== undefined && found.bytes !== ENDED_RECORD.length;
+  return found !== undefined && !isEndedRecord(found);
 }
 
 /** Runs a write or deletion, and ignores a refusal. A store that forbids overwriting and deleting can still receive backups. */

@@ -4,6 +4,7 @@ import { describeError } from '../../base/errors.ts';
 import { endRecord } from '../../repository/end-record.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { encodeHold, type HoldRecord } from '../../repository/retention-records.ts';
+import { KEY_VERSIONS_MAX } from '../../repository/rewritten-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /** A hold expires this long after its last renewal. */
@@ -22,6 +23,7 @@ export interface HoldOptions {
 }
 
 export interface Hold extends AsyncDisposable {
+  /** The key under which the hold was first written. */
   readonly key: string;
   /**
    * The reason why the hold record could not be written. The objects being read are then protected only by the delay with which garbage
@@ -40,8 +42,9 @@ export interface Hold extends AsyncDisposable {
 export async function holdObjects(store: ObjectStore, options: HoldOptions): Promise<Hold> {
   const { cluster, purpose, chain, ttlMs = TTL_MS, now = Date.now } = options;
   const createdAtMs = now();
-  const id = retentionRecordId(createdAtMs, randomBytes(4).toString('hex'));
-  const key = retentionRecordKey({ kind: 'hold', cluster, id });
+  const newKey = (): string =>
+    retentionRecordKey({ kind: 'hold', cluster, id: retentionRecordId(now(), randomBytes(4).toString('hex')) });
+  let key = newKey();
   const record: HoldRecord = {
     version: 1,
     kind: 'hold',
@@ -59,7 +62,10 @@ export async function holdObjects(store: ObjectStore, options: HoldOptions): Pro
     return { key, problem: describeError(error), [Symbol.asyncDispose]: async () => undefined };
   }
   let renewal: Promise<unknown> = Promise.resolve();
+  let versions = 1;
   const timer = setInterval(() => {
+    // A long hold moves to a new key. The old one is left to expire, because garbage collection may just have listed it.
+    if (versions++ % KEY_VERSIONS_MAX === 0) key = newKey();
     // If a renewal fails, another one follows before the hold expires.
     renewal = store.put(key, body).catch(() => undefined);
   }, ttlMs / RENEWALS);

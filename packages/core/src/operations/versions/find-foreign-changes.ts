@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { fetchAll } from '../../base/prefetch.ts';
-import { ENDED_RECORD } from '../../repository/end-record.ts';
+import { isEndedRecord } from '../../repository/end-record.ts';
 import { clusterPrefix, manifestKey, parseObjectKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
 import {
@@ -58,7 +58,7 @@ const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
 /** The kinds of records that etcd-ops overwrites regularly. All other objects are written only once. */
 const REWRITTEN: ReadonlySet<ParsedKey['kind']> = new Set(['cluster', 'writer', 'hold', 'mark']);
 /** The kinds of records that etcd-ops may cancel by overwriting them with `ENDED_RECORD`. That overwrite counts as a deletion. */
-const ENDED_IN_PLACE: ReadonlySet<ParsedKey['kind']> = new Set(['pin', 'hold', 'mark']);
+const ENDED_IN_PLACE: ReadonlySet<ParsedKey['kind']> = new Set(['pin', 'hold', 'mark', 'writer']);
 const READS_PARALLEL = 16;
 
 interface History extends KeyHistory {
@@ -123,7 +123,7 @@ interface Evidence {
 /** Returns the foreign change to one object, or undefined if etcd-ops made all its changes. */
 async function judgeHistory(history: History, evidence: Evidence): Promise<ForeignChange | undefined> {
   const { key, parsed, versions } = history;
-  if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
+  if (ENDED_IN_PLACE.has(parsed.kind) && isEndedRecord(versions.at(-1)!)) return undefined;
   // A record that etcd-ops rewrites counts as replaced only if it has become unreadable. Any other object counts if its content changed.
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? findCorruptionTime : findOverwriteTime)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { idField, textField, timeField } from '../../base/document-fields.ts';
@@ -6,7 +5,7 @@ import { lazily } from '../../base/lazily.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { ENDED_RECORD } from '../end-record.ts';
 import { isNoRecord } from '../unusable-record.ts';
-import { STANDBY_ID_PREFIX, writerKey } from './writer-record.ts';
+import { standbyKeyOf } from './writer-record.ts';
 
 /**
  * Records that a daemon is fenced, because another daemon has backed up a diverged history to this repository. The fenced daemon treats the
@@ -41,8 +40,7 @@ interface FencedWriter {
  * skip it.
  */
 function fenceKey({ cluster, writer }: FencedWriter): string {
-  const digest = createHash('sha256').update(`fence ${writer}`).digest('hex');
-  return writerKey({ cluster, writer: STANDBY_ID_PREFIX + digest.slice(0, 8) });
+  return standbyKeyOf(cluster, `fence ${writer}`);
 }
 
 /** @throws EtcdOpsError STORE_..., CANCELLED. */

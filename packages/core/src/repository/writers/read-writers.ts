@@ -1,23 +1,32 @@
 import { pidNamespaceId, processState } from '../../base/process-start.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
-import { deleteUnlessLocked } from '../end-record.ts';
+import { collect } from '../../base/collect.ts';
+import { deleteUnlessLocked, isEndedRecord } from '../end-record.ts';
+import { currentOf, rewriteRecord } from '../rewritten-record.ts';
 import { isNoRecord } from '../unusable-record.ts';
 import { readFence, type FenceRecord } from './fence-record.ts';
 import {
+  compareWriterKeys,
   decodeWriter,
   encodeWriter,
+  isKeyOfWriter,
+  isStandbyKey,
   parseWriterKey,
-  STANDBY_ID_PREFIX,
   writerKey,
+  writerOfKey,
   writerPrefix,
   type WriterRecord,
 } from './writer-record.ts';
 
-/** The listing entry of a writer record, which is renewed regularly with the state `claims` (about to start), `writes` or `ended`. */
-export type ListedWriter = ObjectInfo & { writer: string };
+/**
+ * The listing entry of a writer record, which is renewed regularly with the state `claims` (about to start), `writes` or `ended`. Its key
+ * changes over time, so use `isKeyOfWriter` to find out whose record it is.
+ */
+export type ListedWriter = ObjectInfo;
 
 export interface WriterEntry extends ListedWriter {
+  writer: string;
   record: WriterRecord;
   /** Set if the daemon that wrote this record has fenced the local daemon. The local daemon then treats the record as never expiring. */
   fence?: FenceRecord;
@@ -26,24 +35,27 @@ export interface WriterEntry extends ListedWriter {
 type Cancellable = { signal?: AbortSignal | undefined };
 type OwnWriter = { cluster: string; writer: string } & Cancellable;
 
-/** Lists the writer records of a cluster with one request. */
+/** Lists the current record of each writer of a cluster with one request. */
 export async function listWriters(
   store: ObjectStore,
   cluster: string,
   { signal }: Cancellable = {},
 ): Promise<ListedWriter[]> {
-  const found: ListedWriter[] = [];
-  for await (const info of store.list(writerPrefix(cluster), signal === undefined ? {} : { signal })) {
-    const parsed = parseWriterKey(info.key);
-    // Standbys keep their records in the same folder, but are not writers.
-    if (parsed?.writer.startsWith(STANDBY_ID_PREFIX) === false) found.push({ ...info, writer: parsed.writer });
-  }
-  return found;
+  const listed = await collect(store.list(writerPrefix(cluster), signal && { signal }));
+  return currentWriters(listed.filter(({ key }) => parseWriterKey(key) !== undefined));
+}
+
+/** Returns one entry for each writer in a listing of the folder `writer`. It leaves out standbys, and keys from which a record has moved. */
+export function currentWriters(listed: readonly ObjectInfo[]): ListedWriter[] {
+  const records = listed.filter((info) => !isStandbyKey(info.key) && !isEndedRecord(info));
+  return [...Map.groupBy(records, ({ key }) => writerOfKey(key)).values()].map((keys) =>
+    currentOf(keys, (left, right) => compareWriterKeys(left.key, right.key))!,
+  );
 }
 
 /**
- * Reads the listed writer records. Records that were deleted in the meantime, are damaged, or were copied from another
- * cluster's folder are skipped, because they do not indicate a running daemon.
+ * Reads the listed writer records, and follows those that have moved since the listing. Records that were deleted in the meantime, are
+ * damaged, or were copied from another cluster's folder are skipped, because they do not indicate a running daemon.
  */
 export async function readWriters(
   store: ObjectStore,
@@ -51,20 +63,50 @@ export async function readWriters(
   listed: readonly ListedWriter[],
   { signal }: Cancellable = {},
 ): Promise<WriterEntry[]> {
-  const read = listed.map(async (info): Promise<WriterEntry[]> => {
+  const readListed = async (info: ListedWriter): Promise<WriterEntry | undefined> => {
     try {
-      const bytes = await store.get(info.key, {
-        bytesMax: DOCUMENT_BYTES_MAX,
-        ...(signal === undefined ? {} : { signal }),
-      });
-      const record = decodeWriter(bytes);
-      return record.cluster === cluster && record.writer === info.writer ? [{ ...info, record }] : [];
+      const record = decodeWriter(
+        await store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }),
+      );
+      const isInPlace = record.cluster === cluster && writerKey(record) === info.key;
+      return isInPlace ? { ...info, writer: record.writer, record } : undefined;
     } catch (error) {
-      if (isNoRecord(error)) return [];
+      if (isNoRecord(error)) return undefined;
       throw error;
     }
+  };
+  let relisting: Promise<ListedWriter[]> | undefined;
+  const readMoved = async ({ key }: ListedWriter): Promise<WriterEntry | undefined> => {
+    const current = await (relisting ??= listWriters(store, cluster, { signal }));
+    const moved = current.find((info) => info.key !== key && writerOfKey(info.key) === writerOfKey(key));
+    return moved && (await readListed(moved));
+  };
+  const entries = await Promise.all(listed.map(async (info) => (await readListed(info)) ?? (await readMoved(info))));
+  return entries.filter((entry) => entry !== undefined);
+}
+
+/** Finds and reads the record of one writer. @throws EtcdOpsError STORE_..., CANCELLED. */
+export async function readWriter(store: ObjectStore, own: OwnWriter): Promise<WriterEntry | undefined> {
+  const listed = (await listWriters(store, own.cluster, own)).filter(({ key }) => isKeyOfWriter(key, own.writer));
+  return (await readWriters(store, own.cluster, listed, own))[0];
+}
+
+/**
+ * Writes a writer record, whose `position` must be that of the record that it replaces. Returns the record with its new position.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function putWriter(
+  store: ObjectStore,
+  record: WriterRecord,
+  { signal }: Cancellable = {},
+): Promise<WriterRecord> {
+  const position = await rewriteRecord(store, {
+    position: record.position,
+    keyOf: (generation) => writerKey({ ...record, position: { generation, versions: 0 } }),
+    encode: (next) => encodeWriter({ ...record, position: next }),
+    signal,
   });
-  return (await Promise.all(read)).flat();
+  return { ...record, position };
 }
 
 /** Returns whether the daemon of a record may still be running. Like `modifiedAtMs`, `nowMs` must be by the store's clock. */
@@ -133,14 +175,12 @@ export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise
 /** Rewrites a writer record. Nothing is written if it is missing, or if `change` returns undefined. */
 async function changeWriter(
   store: ObjectStore,
-  { cluster, writer, signal }: OwnWriter,
+  own: OwnWriter,
   change: (record: WriterRecord) => WriterRecord | undefined,
 ): Promise<void> {
-  const key = writerKey({ cluster, writer });
-  // Pass a made-up listing entry, so that the record is read without listing the store.
-  const [entry] = await readWriters(store, cluster, [{ key, writer, bytes: 0, modifiedAtMs: 0 }], { signal });
+  const entry = await readWriter(store, own);
   const changed = entry && change(entry.record);
-  if (changed !== undefined) await store.put(key, encodeWriter(changed), signal === undefined ? {} : { signal });
+  if (changed !== undefined) await putWriter(store, changed, own);
 }
 
 /**
@@ -182,7 +222,7 @@ export async function otherWriters(
 ): Promise<WriterEntry[]> {
   const { cluster, writer, nowMs, returning = false, signal } = options;
   const listed = options.listed ?? (await listWriters(store, cluster, { signal }));
-  if (listed.every((one) => one.writer === writer)) return [];
+  if (listed.every(({ key }) => isKeyOfWriter(key, writer))) return [];
   // Estimate the store's time from this host's clock or the store's newest timestamp, whichever is later.
   const storeNowMs = Math.max(nowMs, ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
   const entries = await readWriters(store, cluster, listed, { signal });

@@ -1,16 +1,14 @@
-import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, recordKind } from '../../base/checked-json.ts';
+import { encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { countField, idField, textField, timeField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
-import { fetchAll } from '../../base/prefetch.ts';
-import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { ENDED_RECORD, endRecord } from '../end-record.ts';
 import type { Inventory } from '../inventory.ts';
-import { isNoRecord } from '../unusable-record.ts';
+import { currentOf, positionField, rewriteRecord, type RecordPosition } from '../rewritten-record.ts';
+import { readSideRecords, type StoredRecord } from './read-side-records.ts';
 import { readWriters } from './read-writers.ts';
-import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
+import { standbyKeyOf } from './writer-record.ts';
 
 /** The record by which a daemon with --standby shows the other hosts that it is running, whether or not it is the active daemon. */
 const standbySchema = lazily(() =>
@@ -18,6 +16,7 @@ const standbySchema = lazily(() =>
     version: z.literal(1),
     kind: z.literal('standby'),
     host: textField(),
+    position: positionField(),
     /** The id of the etcd member at the first endpoint in the daemon's configuration. */
     member: idField(),
     ttlMs: countField(),
@@ -35,54 +34,66 @@ export type StandbyRecord = z.infer<ReturnType<typeof standbySchema>>;
 
 const KIND = recordKind('standby record', standbySchema);
 
-/** A standby record has the key of a writer record, with an ID that is derived from the host's name. */
-function standbyKey(cluster: string, host: string): string {
-  return writerKey({
-    cluster,
-    writer: STANDBY_ID_PREFIX + createHash('sha256').update(host).digest('hex').slice(0, 8),
-  });
+const HOUR_MS = 3_600_000;
+
+/** A standby record has the key of a writer record, with an ID that is derived from the host's name and the generation. */
+function standbyKey(cluster: string, host: string, generation = 0): string {
+  return standbyKeyOf(cluster, generation === 0 ? host : `${host}/${generation}`);
 }
 
+/** Writes a standby record, whose `position` must be that of the record that it replaces. Returns the new position. */
 export async function renewStandby(
   store: ObjectStore,
   cluster: string,
   record: StandbyRecord,
   signal: AbortSignal,
-): Promise<void> {
-  await store.put(standbyKey(cluster, record.host), encodeDocument(KIND, record), { signal });
+): Promise<RecordPosition> {
+  return await rewriteRecord(store, {
+    position: record.position,
+    keyOf: (generation) => standbyKey(cluster, record.host, generation),
+    encode: (position) => encodeDocument(KIND, { ...record, position }),
+    signal,
+  });
 }
 
 export async function retireStandby(store: ObjectStore, cluster: string, host: string): Promise<void> {
-  await endRecord(store, standbyKey(cluster, host));
+  for (const { key, record } of await readStandbyKeys(store, cluster, {})) {
+    if (record.host === host) await endRecord(store, key);
+  }
 }
 
 /** Tests the permission to write a writer record. Readers ignore the test object, so it does no harm if it cannot be deleted. */
 export async function probeWriting(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<void> {
-  // No real host has an empty name.
-  const key = standbyKey(cluster, '');
+  // No real host has an empty name. Each hour has its own key, so that no key reaches a store's limit of versions.
+  const key = standbyKey(cluster, '', Math.floor(Date.now() / HOUR_MS));
   await store.put(key, ENDED_RECORD, { signal });
   await store.delete([key]).catch(() => undefined);
 }
 
-/** Reads the records of the standby daemons, and skips those that were deleted or are damaged. */
+type ReadOptions = { listed?: readonly ObjectInfo[]; signal?: AbortSignal | undefined };
+
+/** Reads the current record of each standby daemon, and skips those that were deleted or are damaged. */
 export async function readStandbys(
   store: ObjectStore,
   cluster: string,
-  { listed, signal }: { listed?: readonly ObjectInfo[]; signal?: AbortSignal | undefined } = {},
+  options: ReadOptions = {},
 ): Promise<(StandbyRecord & { modifiedAtMs: number })[]> {
-  const all = listed ?? (await collect(store.list(writerPrefix(cluster), signal && { signal })));
-  const read = async ({ key, modifiedAtMs }: ObjectInfo, cancel: AbortSignal) => {
-    if (!key.startsWith(writerPrefix(cluster) + STANDBY_ID_PREFIX)) return [];
-    try {
-      const record = decodeDocument(KIND, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, signal: cancel }));
-      // Skip a record that is not stored under the key of its own host.
-      return key === standbyKey(cluster, record.host) ? [{ ...record, modifiedAtMs }] : [];
-    } catch (error) {
-      if (isNoRecord(error)) return [];
-      throw error;
-    }
-  };
-  return (await fetchAll(all, read, { signal })).flat();
+  const stored = await readStandbyKeys(store, cluster, options);
+  const records = stored.map(({ record, modifiedAtMs }) => ({ ...record, modifiedAtMs }));
+  const generationOf = ({ position }: StandbyRecord): number => position?.generation ?? 0;
+  return [...Map.groupBy(records, ({ host }) => host).values()].map((ofHost) =>
+    currentOf(ofHost, (left, right) => generationOf(left) - generationOf(right))!,
+  );
+}
+
+/** Reads the standby records under all their keys. It skips a record that is not stored under a key of its own host. */
+async function readStandbyKeys(
+  store: ObjectStore,
+  cluster: string,
+  options: ReadOptions,
+): Promise<StoredRecord<StandbyRecord>[]> {
+  const stored = await readSideRecords(store, cluster, KIND, options);
+  return stored.filter(({ key, record }) => key === standbyKey(cluster, record.host, record.position?.generation));
 }
 
 export interface Standbys {

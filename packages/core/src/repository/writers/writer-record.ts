@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { decodeDocument, encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { decodeClusterName, encodeClusterName } from '../keys/cluster-name.ts';
 import { countField, idField, textField, timeField, timelineField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
+import { positionField } from '../rewritten-record.ts';
 
 /**
  * The format of a writer ID, which identifies a daemon or fleet: 16 hex digits. All services that share a NATS installation have the same
@@ -13,9 +15,13 @@ const WRITER_ID = /^[0-9a-f]{16}$/;
  * The prefix of the IDs in the records of standby daemons. These records are named like those of active daemons, so that earlier
  * versions of etcd-ops and bucket lifecycle rules treat both kinds alike.
  */
-export const STANDBY_ID_PREFIX = '57a4db10';
+const STANDBY_ID_PREFIX = '57a4db10';
 const WRITER_TTL_MS_MAX = 86_400_000;
 const LIST_MAX = 100;
+
+export function processField() {
+  return z.object({ place: textField(), pid: z.int().min(1), start: textField() }).exactOptional();
+}
 
 function membersField() {
   const urls = z.array(z.string().max(2_048)).max(LIST_MAX);
@@ -39,7 +45,9 @@ export const writerRecordSchema = lazily(() =>
     version: z.literal(1),
     kind: z.literal('writer'),
     cluster: z.string().min(1).max(200),
+    /** In the store, this field has the record's name instead (see `recordName`). */
     writer: z.string().regex(WRITER_ID),
+    position: positionField(),
     /**
      * The daemon's state. `claims`: it is about to write, and is still checking for other active daemons. `writes`: it is active. `ended`:
      * it has stopped cleanly.
@@ -53,7 +61,7 @@ export const writerRecordSchema = lazily(() =>
      * Identifies the daemon's process, so that other processes on the same machine can detect immediately that it has exited. It is set
      * only if the daemon runs as a single process.
      */
-    process: z.object({ place: textField(), pid: z.int().min(1), start: textField() }).exactOptional(),
+    process: processField(),
     /** etcd's client URLs, as configured. */
     endpoints: z.array(z.string().min(1).max(2_048)).max(LIST_MAX),
     clusterId: idField(),
@@ -131,23 +139,79 @@ export type WriterRecord = z.infer<ReturnType<typeof writerRecordSchema>>;
 const KIND = recordKind('writer record', writerRecordSchema);
 
 export function encodeWriter(record: WriterRecord): Buffer {
-  return encodeDocument(KIND, record);
+  return encodeDocument(KIND, { ...record, writer: recordName(record.writer, record.position?.generation) });
 }
 
 /** @throws EtcdOpsError MANIFEST_DAMAGED, which names the failed check. */
 export function decodeWriter(bytes: Uint8Array): WriterRecord {
-  return decodeDocument(KIND, bytes);
+  const record = decodeDocument(KIND, bytes);
+  return { ...record, writer: recordName(record.writer, -(record.position?.generation ?? 0)) };
+}
+
+/** The digits of a record's name that change when it moves. The other twelve identify the writer. */
+const COUNTER = { from: 8, to: 12, mask: 0xffff };
+
+/**
+ * Returns the name of a writer's record, which is the writer's ID with the generation added to its middle digits. Version 0.11 takes
+ * the name for an ID, and so sees a moved record as that of another live writer.
+ */
+function recordName(writer: string, generation = 0): string {
+  const counter = ((counterOf(writer) + generation) & COUNTER.mask).toString(16).padStart(4, '0');
+  return writer.slice(0, COUNTER.from) + counter + writer.slice(COUNTER.to);
+}
+
+function counterOf(name: string): number {
+  return Number.parseInt(name.slice(COUNTER.from, COUNTER.to), 16);
+}
+
+function nameOf(key: string): string {
+  return KEY.exec(key)?.[2] ?? '';
+}
+
+function fixedDigits(name: string): string {
+  return name.slice(0, COUNTER.from) + name.slice(COUNTER.to);
+}
+
+/** Returns a value that all keys of one writer have in common. */
+export function writerOfKey(key: string): string {
+  return fixedDigits(nameOf(key));
+}
+
+/** Returns whether a key is that of a writer's record, in any generation. */
+export function isKeyOfWriter(key: string, writer: string): boolean {
+  return writer !== '' && writerOfKey(key) === fixedDigits(writer);
+}
+
+/** Orders two keys of one writer by their generation. The shift extends the sign of the difference, because the counter wraps. */
+export function compareWriterKeys(left: string, right: string): number {
+  return ((counterOf(nameOf(left)) - counterOf(nameOf(right))) << 16) >> 16;
+}
+
+/** Returns whether a key in the folder `writer` belongs to a standby, a candidate or a fence, and not to a writer. */
+export function isStandbyKey(key: string): boolean {
+  return nameOf(key).startsWith(STANDBY_ID_PREFIX);
+}
+
+/** Returns the key for a record that is no writer's, derived from a text that identifies the record. */
+export function standbyKeyOf(cluster: string, identity: string): string {
+  const digest = createHash('sha256').update(identity).digest('hex');
+  return writerKey({ cluster, writer: STANDBY_ID_PREFIX + digest.slice(0, 8) });
 }
 
 export interface WriterKeyFacts {
   kind: 'writer';
   cluster: string;
+  /** The record's name, which is the writer's ID only until the record first moves. */
   writer: string;
 }
 
 /** Returns `<cluster>/writer/<16 hex>.json`, the key of a writer record. */
-export function writerKey({ cluster, writer }: Omit<WriterKeyFacts, 'kind'>): string {
-  return `${writerPrefix(cluster)}${writer}.json`;
+export function writerKey({
+  cluster,
+  writer,
+  position,
+}: Pick<WriterRecord, 'cluster' | 'writer' | 'position'>): string {
+  return `${writerPrefix(cluster)}${recordName(writer, position?.generation)}.json`;
 }
 
 export function writerPrefix(cluster: string): string {
