@@ -7,15 +7,16 @@
  * **The lease** (`lease/`). Each writer renews its writer record, which goes from `claims` to `writes` to `ended`. While another writer's
  * record is live, a writer waits, unless both are shown to back up the same etcd. The renewal interval is 60 s (ETCD_OPS_WRITER_RENEW_MS),
  * or 1 s for each cluster of a watcher if that is longer. A lease expires three intervals after its last renewal. `core` has the formats
- * of the records, and `otherWriters`, with which other services check for a live lease.
+ * of the records, and `otherWriters`, with which other services check for a live lease. A record moves to a new key from time to time
+ * (`rewritten-record.ts` in `core`), so find it with `readWriter`, and never by a key that is built from the id.
  *
- * Capture and full snapshots check the lease, but the upload of a delta does not, and nothing stops an upload when the lease expires. A
- * late delta may therefore overlap those of the next writer. A restore compares such deltas, and refuses to go past a difference.
+ * Capture and full snapshots check the lease. An expired lease stops no upload, but `UploadGuard` stops a late one once another writer has
+ * taken over. Bytes that were already sent may still arrive, so a restore compares overlapping objects, and refuses to choose a history.
  *
  * **Failover** (`failover/`). A daemon with --standby polls the records every 10 s. It takes over at the second poll that finds the lease
- * ended or expired, or the writer without an answer from etcd for five minutes. By default, that is within 20 s of a clean stop, and 120
- * to 200 s after a crash. The active daemon hands over if it cannot capture and a standby can. `daemon-roles.ts` is the table of the
- * roles, which `packages/daemon/src/standby` runs.
+ * ended or expired, or the writer without an answer from etcd for five minutes. By default, that is within 15 s of a clean stop, and 120
+ * to 195 s after a crash. `Election` chooses one of the standbys. The active daemon hands over if it cannot capture and a standby can.
+ * `daemon-roles.ts` is the table of the roles, which `packages/daemon/src/standby` runs.
  *
  * **Fencing.** An expired lease must not let a clone take over, so a writer with a diverged history is fenced. It is `free`, `fenced` or
  * `disputing`. `fence-rules.ts` has every transition, and the reasons why the two fences differ.
@@ -75,5 +76,6 @@ export {
 } from './lease/repository-lease-keeper.ts';
 export { RepositoryLease, type WriterFacts } from './lease/repository-lease.ts';
 export { guardFull, refusalOfForeignCluster } from './lease/repository-guard.ts';
+export { UploadGuard } from './lease/upload-guard.ts';
 export { writerFacts } from './lease/writer-facts.ts';
 export type { FenceKind } from './fence-rules.ts';

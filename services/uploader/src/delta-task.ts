@@ -13,8 +13,9 @@ import {
 } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Packing } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
+import type { UploadGuard } from '@etcd-ops/writer';
 import type { DeletionReview } from './deletions/deletion-review.ts';
-import { cutDeltas, type CutPosition } from './delta-cutter.ts';
+import { cutDeltas, type CutPosition, type CutStep } from './delta-cutter.ts';
 import { beginsTimeline, makeDurable, type DurableStep } from './durable-step.ts';
 import type { UploaderMetrics } from './metrics.ts';
 import { readPosition, savePosition, type RecordedPosition } from './recorded-position.ts';
@@ -30,6 +31,8 @@ export interface DeltaTaskOptions {
   metrics: UploaderMetrics;
   clock: Clock;
   review?: DeletionReview;
+  /** Stops a delta that is not uploaded within `lateAfterMs` of its first change, if another writer has taken over. */
+  guard?: { uploads: UploadGuard; lateAfterMs: number };
   signal: AbortSignal;
 }
 
@@ -150,7 +153,7 @@ async function uploadOnePass(
   });
   try {
     for await (const step of steps) {
-      const durable = await makeDurable(step, cluster, options);
+      const durable = await uploadStep(step, cluster, options);
       if (step.kind === 'delta') await review?.review(step.delta.facts);
       // The position remembers the key of the newest delta. A lease object keeps that key, and a start clears it.
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
@@ -181,6 +184,17 @@ async function uploadOnePass(
     if (error instanceof TrimmedMeanwhile) return 'overtaken';
     throw error;
   }
+}
+
+async function uploadStep(step: CutStep, cluster: string, options: DeltaTaskOptions): Promise<DurableStep> {
+  const { guard, signal } = options;
+  // A start writes to the store only if it begins a timeline.
+  const addsHistory = step.kind === 'delta' || (step.kind === 'start' && beginsTimeline(step.start));
+  if (guard === undefined || !addsHistory) return await makeDurable(step, cluster, options);
+  const sinceMs = step.kind === 'delta' ? step.delta.facts.firstObservedMs : step.start.observedMs;
+  return await guard.uploads.run({ sinceMs, lateAfterMs: guard.lateAfterMs }, (takenOver) =>
+    makeDurable(step, cluster, { ...options, signal: AbortSignal.any([signal, takenOver]) }),
+  );
 }
 
 /**

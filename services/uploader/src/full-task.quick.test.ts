@@ -11,7 +11,9 @@ import {
 import { faultyStore } from '@etcd-ops/core/testing';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { systemClock } from '@etcd-ops/service-kit';
+import { addActiveWriter } from '@etcd-ops/service-kit/testing';
 import { runDeltaTask } from './delta-task.ts';
 import { CLUSTER, deltaTask, proxy, UploaderFixture } from './testing/uploader-fixture.ts';
 import { writeEvents } from './testing/write-events.ts';
@@ -47,6 +49,36 @@ describe('full tasks', skipFor(missingServers()), () => {
     expect(inventory.timelines[0]!.fulls).toHaveLength(1);
     expect(planRestore(inventory, { kind: 'latest' }).full.key).toBe(inventory.timelines[0]!.fulls[0]!.key);
     expect(await spooledFiles(fixture)).toEqual([]);
+  });
+
+  it('store no manifest if the host was frozen during the upload, and another writer has taken over', async () => {
+    await using fixture = await UploaderFixture.open(etcd.endpoints);
+    const { store, spec } = fixture;
+    using now = vi.spyOn(systemClock, 'now');
+    const putFile: ObjectStore['putFile'] = async (...parameters) => {
+      await store.putFile(...parameters);
+      now.mockImplementation(() => Date.now() + 600_000);
+      await addActiveWriter(store, spec, { writer: '2'.repeat(16), clusterId: '7' });
+    };
+    const frozen = { ...worldParts(fixture), store: proxy<ObjectStore>(store, { putFile }) };
+    await expect(runFull(frozen, cluster)).rejects.toMatchObject({ code: 'REPOSITORY_IN_USE' });
+    expect(await readInventory(store, CLUSTER)).toMatchObject({ incomplete: [{ missing: 'manifest' }] });
+  });
+
+  it('add a snapshot beside another writer only if its last revision has been uploaded', async () => {
+    await using fixture = await UploaderFixture.open(etcd.endpoints);
+    const { bus, store, spec } = fixture;
+    await runFull(worldParts(fixture), cluster);
+    const { lastRevisionDigest: digest } = (await readInventory(store, CLUSTER)).timelines[0]!.fulls[0]!.manifest;
+    const { writer } = await EventWriter.open(bus, CLUSTER);
+    const start = { kind: 'start', timeline: 1, cause: 'first', clusterId: cluster.clusterId, observedMs: 1 } as const;
+    await writer.publish({ ...start, revision: 5, digest: null });
+    await runDeltaTask(deltaTask(1), fixture.taskOptions());
+    await writer.publish({ ...start, cause: 'gap', revision: 6, digest });
+    await addActiveWriter(store, spec, { writer: '2'.repeat(16), clusterId: '7' });
+    await expect(runFull(worldParts(fixture), cluster)).rejects.toMatchObject({ code: 'REPOSITORY_IN_USE' });
+    await runDeltaTask(deltaTask(2), fixture.taskOptions());
+    await runFull(worldParts(fixture), cluster);
   });
 
   it('refuse a full of a cluster that does not contain the captured events', async () => {

@@ -25,7 +25,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import { keepSpec, orCancelled, type Logger } from '@etcd-ops/service-kit';
-import { guardFull, refusalOfForeignCluster } from '@etcd-ops/writer';
+import { guardFull, refusalOfForeignCluster, UploadGuard } from '@etcd-ops/writer';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFullAgain, forked, type CheckedFull } from './check-full.ts';
 import type { DeletionReview } from './deletions/deletion-review.ts';
@@ -41,6 +41,9 @@ import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
 import { spoolFull, uploadFull, type SpooledFull, type SpoolFullOptions } from './spooled-full.ts';
+
+/** How long after the check of the lease an upload begins to look for a writer that has taken over. */
+const FULL_LATE_MS = 10_000;
 
 export interface FullTaskOptions extends SpoolFullOptions {
   bus: Bus;
@@ -149,7 +152,14 @@ async function storeFull(
   const guardFields = { timeline, isWatched, compared: checked.compared, revision: checked.info.revision };
   const guardInput = { ...guardFields, anchor: forkedFrom === undefined ? newAnchor : undefined };
   // `guardFull` throws if this process may not add the snapshot to the repository.
-  if (!stale) await guardFull(guardInput, { ...options, clusterId, signal });
+  const allowed = stale ? undefined : await guardFull(guardInput, { ...options, clusterId, signal });
+  // A snapshot that was allowed beside another writer has no lease that it could lose.
+  const due = { sinceMs: clock.now(), lateAfterMs: allowed?.isBesideOther === false ? FULL_LATE_MS : Infinity };
+  const guard = new UploadGuard({ ...options, signal });
+  const guarded = <Result>(upload: (cancellable: FullTaskOptions) => Promise<Result>): Promise<Result> =>
+    guard.run(due, (takenOver) =>
+      upload({ ...options, context: { ...options.context, signal: AbortSignal.any([signal, takenOver]) } }),
+    );
   const previousFull = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
   const emptiedStoreFields = await findEmptiedStore(store, cluster, options.context);
   const originOptions = { store, cluster, logger, identities, scratchDir: dirname(spooled.path), signal };
@@ -195,7 +205,9 @@ async function storeFull(
     if (pin !== undefined) reportPin(logger, pin);
   }
   // Upload the deltas for the missed revisions first. Then the snapshot never appears in the store without the revisions before it.
-  const caughtUp = await uploadMissedRevisions(task, { spooled, checked, timeline, clusterId }, options);
+  const caughtUp = await guarded((given) =>
+    uploadMissedRevisions(task, { spooled, checked, timeline, clusterId }, given),
+  );
   // This is the revision at which the last restore began, or 0 if there was none.
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
@@ -208,10 +220,11 @@ async function storeFull(
   }
   // Open the file before the upload, because an open file stays readable even if the store moves or deletes it.
   using fileForEdgeProof = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
-  const manifest = await buildManifest({ ...manifestInput, capturedBy, stored: await uploadFull(key, full, options) });
+  const stored = await guarded((given) => uploadFull(key, full, given));
+  const manifest = await buildManifest({ ...manifestInput, capturedBy, stored });
   const loss = findLoss(previousFull, manifest, restored);
-  // This upload cannot be cancelled, because that would leave the snapshot in the store without its manifest.
-  await store.put(manifestKey(key), encodeManifest(manifest));
+  // Only a takeover cancels this upload, because that leaves the snapshot in the store without its manifest.
+  await guard.run(due, (takenOver) => store.put(manifestKey(key), encodeManifest(manifest), { signal: takenOver }));
   reportStoredFull(
     { key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs },
     options,

@@ -15,6 +15,7 @@ import {
 import {
   clusterRecordKey,
   decodeClusterRecord,
+  endWriter,
   EtcdOpsError,
   readInventory,
   systemClock,
@@ -25,6 +26,7 @@ import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-k
 import { rmSync } from 'node:fs';
 import { faultyStore } from '@etcd-ops/core/testing';
 import { serveMemberPages } from '@etcd-ops/etcd-client/testing';
+import { addActiveWriter } from '@etcd-ops/service-kit/testing';
 import { describe, expect, it, vi } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
@@ -42,6 +44,22 @@ async function run({ bus }: UploaderFixture, task: FullTask | DeltaTask): Promis
 }
 
 describe('the uploader', skipFor(missingServers()), () => {
+  it('keeps late changes back while another writer has taken over, and uploads them once it has ended', async () => {
+    await using fixture = await UploaderFixture.open(['http://127.0.0.1:1']);
+    await using _uploader = await fixture.startUploader({ taskAttemptsMax: 1 });
+    const { bus, store, spec } = fixture;
+    const successor = { cluster: CLUSTER, writer: '2'.repeat(16), clusterId: '7' };
+    await writeEvents(bus, 1);
+    await run(fixture, deltaTask(2));
+    const before = await fixture.deltas();
+    await addActiveWriter(store, spec, { writer: successor.writer, clusterId: successor.clusterId });
+    await writeEvents(bus, 1, 12);
+    expect((await run(fixture, deltaTask(3))).summary).toMatchObject({ failure: { code: 'REPOSITORY_IN_USE' } });
+    expect(await fixture.deltas()).toEqual(before);
+    await endWriter(store, successor);
+    expect((await run(fixture, deltaTask(3))).summary).toMatchObject({ revision: 12 });
+  });
+
   it('proves each full, and stores nothing in a repository that is gone until a person asks for a full', async () => {
     await using etcd = await startEtcd();
     await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });

@@ -11,7 +11,8 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { useTemporaryFolder, type Identities } from '@etcd-ops/core';
+import { storingMs, useTemporaryFolder, type Identities } from '@etcd-ops/core';
+import { UploadGuard } from '@etcd-ops/writer';
 import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, flushTask, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
@@ -101,7 +102,8 @@ export async function storeEventStream(
   signal: AbortSignal,
 ): Promise<TaskOutcome<'delta'>> {
   const prepare = createDeltaPreparer(context, uploaderSettings.parse({}), createUploaderMetrics(context.metrics));
-  const options = await prepare(spec, signal);
+  // The caller has compared the stream with the backups, so it may fill a gap while another writer is active.
+  const { guard: _, ...options } = await prepare(spec, signal);
   const task = flushTask(spec.name, (await streamFacts(context.bus, spec.name)).lastSequence, context.clock);
   const { store, packing } = options;
   const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
@@ -122,7 +124,9 @@ function createDeltaPreparer(
     // Throw if the repository has disappeared, as when its disk is not mounted.
     if (settings.isOnRequest !== true) await presence.require(spec, store);
     const packing = await packingOf(store, spec, { logger, signal });
-    return { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, signal };
+    const uploads = new UploadGuard({ spec, bus, store, clock, signal });
+    const guard = { uploads, lateAfterMs: storingMs(spec.snapshots.deltaPeriodMs) };
+    return { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, guard, signal };
   };
 }
 
