@@ -60,6 +60,7 @@ export { DivergenceCheck } from './evidence/divergence-check.ts';
 export { ORIGINAL_BOOT_MS, isPossibleOriginal } from './evidence/possible-original.ts';
 export { compareStoredEnd, type StoredEnd } from './evidence/stored-end.ts';
 export { type Situation, nextRole, type Role } from './failover/daemon-roles.ts';
+export { Election } from './failover/election.ts';
 export { Handover, type HandoverHost, type Lack } from './failover/handover.ts';
 export { LastWriterCheck } from './failover/last-writer.ts';
 export { RivalWatch } from './failover/rival-watch.ts';

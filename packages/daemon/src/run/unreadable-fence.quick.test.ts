@@ -83,10 +83,10 @@ describe('while the fence file is unreadable', skipFor(missingServers()), () => 
     await new UnflushedMark(options.stateDir, 'test').set();
     const candidate = new Candidate({ ...options, own, clock: systemClock, signal, hasYielded: false });
     mkdirSync(path);
-    expect(await candidate.observe()).toEqual({ vacantPolls: 0, hasBacklog: false });
+    expect(await candidate.observe('standby')).toEqual({ vacantPolls: 0, hasBacklog: false });
     expect(candidate.health).toMatchObject({ ready: false, failure: { code: 'FENCE_UNREADABLE' } });
     rmdirSync(path);
-    expect(await candidate.observe()).toMatchObject({ hasBacklog: true });
+    expect(await candidate.observe('standby')).toMatchObject({ hasBacklog: true });
   });
 
   test('the state directory of a dispute stays, and is removed once the fence is gone', async () => {

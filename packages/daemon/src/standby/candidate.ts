@@ -2,7 +2,16 @@ import { existsSync } from 'node:fs';
 import { failureOf, privateStorePath } from '@etcd-ops/bus';
 import { describeError, orError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Logger, ServiceHealth } from '@etcd-ops/service-kit';
-import { Handover, LastWriterCheck, TakeoverCheck, type Situation, type TakeoverOptions } from '@etcd-ops/writer';
+import {
+  Election,
+  Handover,
+  LastWriterCheck,
+  nextRole,
+  TakeoverCheck,
+  type Role,
+  type Situation,
+  type TakeoverOptions,
+} from '@etcd-ops/writer';
 import { noteFastClock } from '../run/fast-clock.ts';
 import { Backlog } from '../backlog/backlog.ts';
 import type { DiscardOptions } from '../backlog/discard-backlog.ts';
@@ -33,13 +42,14 @@ export function failingHealth(error: unknown): ServiceHealth {
 }
 
 /** Collects the facts (the `Situation`) that decide whether a standby daemon becomes active. It also reports each change of those facts. */
-export class Candidate {
+export class Candidate implements AsyncDisposable {
   health = STARTING;
   readonly backlog: Backlog | undefined;
   readonly #options: CandidateOptions;
   readonly #lastWriter: LastWriterCheck | undefined;
   readonly #takeover: TakeoverCheck;
   readonly #handover: Handover;
+  readonly #election: Election;
   /** The number of consecutive polls that found no active daemon. */
   #vacantPolls = 0;
 
@@ -47,6 +57,7 @@ export class Candidate {
     this.#options = options;
     this.#takeover = new TakeoverCheck(options);
     this.#handover = new Handover(options, findLack);
+    this.#election = new Election(options);
     // Only a host with the data of a private NATS can have been the last writer, or have a backlog.
     if (options.hasExternalNats === true || !existsSync(privateStorePath(options.stateDir))) return;
     this.#lastWriter = new LastWriterCheck(options);
@@ -58,8 +69,18 @@ export class Candidate {
     return this.#lastWriter?.doubt;
   }
 
-  /** Observes the current situation. It never throws: an error is recorded in `health`. */
-  async observe(): Promise<Situation> {
+  /** When another daemon last renewed or ended its lease, by this host's clock. */
+  get othersWroteUntilMs(): number {
+    const { writers, own } = this.#options;
+    return writers.lastRenewalMs({ except: own }) + writers.clockAheadMs;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#election[Symbol.asyncDispose]();
+  }
+
+  /** Observes the current situation of a daemon that has this role. It never throws: an error is recorded in `health`. */
+  async observe(role: Role): Promise<Situation> {
     const { stateDir, writers, fenceFiles } = this.#options;
     const situation: Situation = {};
     try {
@@ -74,6 +95,9 @@ export class Candidate {
         situation.successor = await this.#handover.findBetterStandby(this.#options).catch(() => undefined);
       }
       this.#vacantPolls = activeHost === undefined ? this.#vacantPolls + 1 : 0;
+      if (nextRole(role, { ...situation, vacantPolls: this.#vacantPolls }) === 'active') {
+        situation.successor = await this.#election.findWinner();
+      }
       this.#noteHost(activeHost ?? situation.successor);
     } catch (error) {
       this.#noteFailure(error);

@@ -1,5 +1,5 @@
-import { clusterSpecSchema, flushEvents, lastEvent } from '@etcd-ops/bus';
-import { collect, openStore, repositoryHead, systemClock } from '@etcd-ops/core';
+import { clusterSpecSchema, fleetId, flushEvents, lastEvent } from '@etcd-ops/bus';
+import { collect, openStore, readWriter, repositoryHead, systemClock } from '@etcd-ops/core';
 import { faultyStore } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
@@ -11,7 +11,7 @@ import { startDaemon, type Daemon } from '../run/start-daemon.ts';
 const POLL_PERIOD_MS = 300;
 const WAIT = { timeoutMs: 120_000 };
 
-test('of two daemons one backs the cluster up, and the other takes over when it stops', async (context) => {
+test('of three daemons one backs the cluster up, and exactly one other takes over when it stops', async (context) => {
   const reason = missingServers();
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
@@ -46,7 +46,9 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
 
   const atWork = new Map<number, Daemon>();
   const ends: Promise<void>[] = [];
-  const ports = await freePorts(2);
+  const ports = await freePorts(3);
+  /** For each start, when the daemon was told that another one was last active. */
+  const starts: number[] = [];
   for (const port of ports) {
     const http = { host: '127.0.0.1', port };
     const stateDir = scratch.file(`state-${port}`);
@@ -60,7 +62,10 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
         logger,
         cancelOnSignal: () => ({ signal: context.signal, [Symbol.dispose]: () => undefined }),
         pollPeriodMs: POLL_PERIOD_MS,
-        start: () => startDaemon({ stateDir, clusters: [cluster], restoreRoots: [], logger, http }),
+        start: (ofRole) => {
+          starts.push(ofRole.othersWroteUntilMs!);
+          return startDaemon({ ...ofRole, stateDir, clusters: [cluster], restoreRoots: [], logger, http });
+        },
         run: async (daemon) => {
           atWork.set(port, daemon);
           await daemon.ended;
@@ -75,21 +80,27 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
     const answer = await fetch(`http://127.0.0.1:${port}/readyz`);
     return `${answer.status} ${await answer.text()}`;
   };
-  const standsBy = async (): Promise<number> => {
-    expect(atWork.size).toBe(1);
-    const waiting = ports.find((port) => !atWork.has(port))!;
-    expect(await probe(waiting)).toMatch(/^200 .*"standby".* backs up the cluster"/);
-    return waiting;
-  };
-  let waiting = 0;
-  await eventually(async () => void (waiting = await standsBy()), WAIT);
-
-  await [...atWork.values()][0]!.stop();
-  await eventually(async () => {
-    expect([...atWork.keys()]).toEqual([waiting]);
-    expect(await probe(waiting)).toMatch(/^200 .*"watcher"/);
-  }, WAIT);
-  await atWork.get(waiting)!.stop();
+  const running = new Set(ports);
+  for (let stoppedAtMs = 0; running.size > 0;) {
+    await eventually(async () => {
+      expect(atWork.size).toBe(1);
+      const own = { cluster: cluster.name, writer: await fleetId([...atWork.values()][0]!.bus) };
+      expect((await readWriter(await openStore(cluster.store), own))?.record.state).toBe('writes');
+      for (const port of running) {
+        expect(await probe(port)).toMatch(
+          atWork.has(port) ? /^200 .*"watcher"/ : /^200 .*"standby".* backs up the cluster"/,
+        );
+      }
+    }, WAIT);
+    expect(starts).toHaveLength(ports.length - running.size + 1);
+    // The store's clock is known only to about a second.
+    expect(starts.at(-1)).toBeGreaterThanOrEqual(stoppedAtMs - 5_000);
+    const [[port, daemon]] = [...atWork] as [[number, Daemon]];
+    running.delete(port);
+    stoppedAtMs = Date.now();
+    await daemon.stop();
+    await eventually(() => !atWork.has(port), WAIT);
+  }
   await Promise.all(ends);
 });
 

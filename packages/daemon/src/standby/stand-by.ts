@@ -20,7 +20,7 @@ import { findLack } from './find-lack.ts';
 export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
   http: { host: string; port: number };
   addMetrics?: DaemonOptions['addMetrics'];
-  start: (options: Pick<DaemonOptions, 'isElected' | 'uploadPause'>) => Promise<Daemon>;
+  start: (options: Pick<DaemonOptions, 'isElected' | 'othersWroteUntilMs' | 'uploadPause'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
   /** Called each time the daemon begins to wait as a standby. Aborting the returned signal ends the wait. */
@@ -35,6 +35,8 @@ type Term = StandbyOptions & Pick<CandidateOptions, 'clock' | 'signal' | 'hasYie
 const POLL_PERIOD_MS = 10_000;
 /** A daemon whose uploads are paused polls this many times as often, so that it can resume before a standby takes over. */
 const PAUSED_POLL_DIVISOR = 5;
+/** While no daemon is active, this many polls follow each other after only this share of the period. */
+const VACANCY = { polls: 30, share: 0.25 };
 const STORE_TIMEOUT_MS = 30_000;
 
 /**
@@ -52,7 +54,8 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
       signal: endOfTerm.signal,
     };
     try {
-      const turn = await waitForTurn(term, endOfTerm);
+      await using owned = new AsyncDisposableStack();
+      const turn = await waitForTurn(term, endOfTerm, owned);
       const end = turn && (await runDaemon(turn.role, turn.candidate, term));
       if (end === undefined) return;
       hasYielded = end.hasYielded;
@@ -66,10 +69,12 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
 async function waitForTurn(
   term: Term,
   endOfTerm: AbortController,
+  owned: AsyncDisposableStack,
 ): Promise<{ role: Role; candidate: Candidate } | undefined> {
   using cancel = term.cancelOnSignal();
   using _listener = addAbortListener(cancel.signal, () => endOfTerm.abort());
   const turn = await standByWithHealth(term);
+  owned.use(turn.candidate);
   // The signal may also arrive during the last poll, or while the health server closes.
   return cancel.signal.aborted ? undefined : turn;
 }
@@ -101,7 +106,7 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
   const { backlog } = candidate;
   let role: Role = 'standby';
   while (!signal.aborted) {
-    const situation = await candidate.observe();
+    const situation = await candidate.observe(role);
     if (signal.aborted) break;
     const wroteLast = situation.lastWriter === 'this';
     role = nextRole(role, situation);
@@ -115,10 +120,9 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
       logTakeover(term);
       return role;
     }
-    // After the first vacant poll, the pause is random, so that daemons that start together do not take over at the same time.
-    await clock
-      .sleep(situation.vacantPolls === 1 ? Math.random() * pollPeriodMs : pollPeriodMs, signal)
-      .catch(() => undefined);
+    const { vacantPolls = 0 } = situation;
+    const isVacancyNew = vacantPolls > 0 && vacantPolls <= VACANCY.polls;
+    await clock.sleep(isVacancyNew ? VACANCY.share * pollPeriodMs : pollPeriodMs, signal).catch(() => undefined);
   }
   await backlog?.stopDraining();
   return role;
@@ -141,6 +145,7 @@ async function runDaemon(
   const state = { role: initialRole, isPaused: initialRole !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
+    othersWroteUntilMs: candidate.othersWroteUntilMs,
     uploadPause: () => (state.isPaused ? candidate.doubt : undefined),
   });
   const noteWriterId = async (): Promise<void> => {
@@ -160,7 +165,7 @@ async function runDaemon(
     if (state.role === 'standby') return;
     // Ignore write errors, because a full disk must not prevent this daemon from handing over.
     await noteWriterId().catch(() => undefined);
-    const situation = state.isPaused ? await candidate.observe() : await observeAsActive();
+    const situation = state.isPaused ? await candidate.observe(state.role) : await observeAsActive();
     const role = nextRole(state.role, situation);
     if (role === state.role || signal.aborted) return;
     state.role = role;

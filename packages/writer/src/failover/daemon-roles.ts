@@ -28,7 +28,7 @@ export interface Situation {
    * be fenced.
    */
   rival?: string | undefined;
-  /** A standby host that can capture changes while this host cannot, and that should therefore become active. */
+  /** Another host that should become active, because it can capture changes while this host cannot, or because it won the election. */
   successor?: string | undefined;
 }
 
@@ -60,7 +60,7 @@ function mayResume({ lastWriter, vacantPolls = 0, successor }: Situation): boole
 
 /**
  * Returns whether a standby may take over. This requires two consecutive polls that both found no active daemon. The pause between the
- * polls is random, so that daemons that start together do not take over at the same time.
+ * polls lets a daemon that is only restarting resume first.
  */
 function mayTakeOver({ vacantPolls = 0, successor }: Situation): boolean {
   return vacantPolls > 1 && successor === undefined;

@@ -2,6 +2,7 @@ import { captureStartKey, captureStarts, clusterKey, owners } from '@etcd-ops/bu
 import { etcdVersions, eventually, findBinary, missingBinary, startEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { CLUSTER, WatcherFixture } from '../testing/watcher-fixture.ts';
+import { forgetFirstStart } from './first-start.ts';
 
 test('the start of a capture passes from watcher to watcher until its changes are uploaded', async (context) => {
   const version = etcdVersions()[0] ?? context.skip(missingBinary('etcd'));
@@ -21,6 +22,13 @@ test('the start of a capture passes from watcher to watcher until its changes ar
   await etcd.stop();
   const firstMs = await startOfNextWatcher(isSaved);
   expect(await startOfNextWatcher(isSaved)).toBe(firstMs);
+
+  // Another daemon's lease makes the start obsolete only if it was renewed afterwards.
+  await forgetFirstStart(fixture.bus, CLUSTER, firstMs - 1);
+  const start = (await saved())!.value;
+  await forgetFirstStart(fixture.bus, CLUSTER, firstMs + 1);
+  expect(await isSaved()).toBe(false);
+  await captureStarts(fixture.bus).put(captureStartKey(CLUSTER), start);
 
   await etcd.restart();
   expect(await startOfNextWatcher(hasCaughtUp)).toBe(firstMs);

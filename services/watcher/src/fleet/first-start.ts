@@ -77,3 +77,11 @@ export class FirstStart {
     this.#context.logger.debug('start-not-recorded', { cluster: this.#cluster, reason: describeError(error) });
   }
 }
+
+/** Deletes the saved start of a capture that another daemon has carried on since. It never fails, because only an alert depends on it. */
+export async function forgetFirstStart(bus: Bus, cluster: string, othersWroteUntilMs: number): Promise<void> {
+  const [starts, key] = [captureStarts(bus), captureStartKey(cluster)];
+  const saved = await starts.get(key).catch(() => undefined);
+  if (saved === undefined || Date.parse(saved.value.at) > othersWroteUntilMs) return;
+  await starts.delete(key).catch(() => undefined);
+}
