@@ -17,6 +17,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ),
     tests: ['packages/core/src/operations/retention/*.test.ts'],
   },
+  histories: {
+    files: inFolder(
+      'packages/core/src/repository/histories',
+      'backup-signs backups-around compare-full contested-fulls diverged-timeline plan-one-history split-histories',
+    ),
+    tests: ['packages/core/src/operations/moments/diverged-histories.test.ts'],
+  },
   restorable: {
     files: inFolder(
       'packages/core/src',

@@ -391,11 +391,13 @@ export {
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
 export { LaterFormatError } from './base/checked-json.ts';
 export { zodOptions } from './base/zod-options.ts';
-export { requireOneHistory } from './repository/planning/diverged-deltas.ts';
+export { findDiverged, planRestoreFrom } from './repository/histories/plan-one-history.ts';
+export { isStateName, revisionOfState } from './repository/histories/state-name.ts';
 export { chooseDeltas } from './repository/planning/choose-deltas.ts';
 export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';
 export {
   planRestore,
+  targetOfPlan,
   timelinesFor,
   without,
   type RestorePlan,
@@ -490,7 +492,7 @@ export { newClusterToken } from './formats/datadir/cluster-token.ts';
 export { recordUndone } from './operations/retention/record-undone.ts';
 export { areMostKeysLost, isOtherCluster, lostStates, openLosses, type LostState } from './repository/lost-state.ts';
 export { CATCH_UP_MS } from './repository/planning/catch-up.ts';
-export { planRestoreFrom, resolveTime, withTimeOfObjects } from './repository/planning/resolve-time.ts';
+export { resolveTime, withTimeOfObjects } from './repository/planning/resolve-time.ts';
 export { markedKeys } from './repository/read-retention-records.ts';
 export { decodeHold, decodeMark, decodePin, type PinRecord } from './repository/retention-records.ts';
 export { applyCollection, type CollectionReport } from './operations/retention/apply-collection.ts';

@@ -103,7 +103,7 @@ export class RepositoryFollower {
    * can be a full snapshot that is newer than the last delta. The event stream then provides the remaining changes.
    */
   async moveTo(point: SourcePoint, { mayEndEarlier = false } = {}): Promise<void> {
-    const { repository } = this.#options;
+    const { repository, signal } = this.#options;
     await this.#passSkipsBeforeFork(point);
     const { checkpoint } = this.#target;
     const canReplay =
@@ -113,7 +113,8 @@ export class RepositoryFollower {
       const deltas = from < to ? repository.deltasFrom(from, to, point) : undefined;
       return deltas && { deltas, from, to };
     };
-    const changes = canReplay ? changesAfter(checkpoint.revision) : undefined;
+    const isReplayed = canReplay && !(await repository.hasDiverged(checkpoint.revision, point, signal));
+    const changes = isReplayed ? changesAfter(checkpoint.revision) : undefined;
     if (changes !== undefined) {
       const bytes = changes.deltas.reduce((sum, delta) => sum + delta.bytes, 0);
       // Large deltas are still replayed if changes have to be skipped, because a copy would include those changes.

@@ -2,8 +2,11 @@ import {
   chooseDeltas,
   EtcdOpsError,
   fetchDeltas,
+  findDivergence,
+  findOverlaps,
   openMoment,
   planRestoreFrom,
+  targetOfPlan,
   type DeltaEntry,
   type Identities,
   type Inventory,
@@ -95,8 +98,16 @@ export class RepositorySource {
   /** Opens a backed-up state of the source for reading. The caller closes it. */
   async open({ plan, inventory }: SourcePoint, signal: AbortSignal): Promise<Moment> {
     const { store, identities, cache, onProgress } = this.#options;
-    const restoreTo = { kind: 'revision' as const, revision: plan.revision, timeline: plan.timeline };
+    const restoreTo = targetOfPlan(plan);
     return await openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
+  }
+
+  /** Returns whether the backups from `revision` to the given state belong to several histories, which a replay could mix. */
+  async hasDiverged(revision: number, { plan, inventory }: SourcePoint, signal: AbortSignal): Promise<boolean> {
+    const { store, identities } = this.#options;
+    const { deltas = [] } = inventory.timelines.find((one) => one.timeline === plan.timeline) ?? {};
+    const overlaps = findOverlaps(deltas, { from: revision, to: plan.revision });
+    return (await findDivergence(store, overlaps, { identities, signal })) !== undefined;
   }
 
   /** Returns the deltas from `revision` to `to`, in the timeline of the given state. Returns undefined if some deltas are missing. */

@@ -5,7 +5,7 @@ import {
   firstFailure,
   holdObjects,
   isEtcdOpsError,
-  planRestore,
+  planRestoreFrom,
   readClusterFacts,
   readInventory,
   type FullEntry,
@@ -55,7 +55,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<TaskOutcome<'mer
   // Write a hold on the backups before listing them, so that retention cannot remove objects that are about to be read.
   await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
   const inventory = await readInventory(store, cluster, { signal });
-  const plan = planRestore(inventory, { kind: 'latest' });
+  const plan = await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
   if (plan.deltas.length === 0) return TaskOutcome.of('merge', { base: describeBase(plan.full) });
   const { compactRevision = -1 } = await readClusterFacts(store, inventory, plan, { signal });
   // Do not merge if the cluster was never compacted, because the merged snapshot would wrongly be marked as compacted.

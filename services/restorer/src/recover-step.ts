@@ -77,15 +77,16 @@ export function recoverStep(
   return { line, advice: advice.join(' ') };
 }
 
-function stateFlags(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {
+function stateFlags(task: RestoreTask, { revision, timeline, full, deltas, history }: RestorePlan): string[] {
   // `recover cluster` always bumps the revision and clears the alarms, so it has no flags for these options.
   const { bump: _, safeBump: __, markCompacted: ___, clearAlarms: ____, ...changes } = pickChanges(task);
   // Name the exact full snapshot if no deltas were applied, because two full snapshots of the same revision may have different users and
   // leases.
   const isExactSnapshot = task.to.kind === 'snapshot' && deltas.length === 0;
+  const snapshot = history?.stateName ?? (isExactSnapshot ? full.key : undefined);
   return restoreFlagWords({
     cluster: task.cluster,
-    ...(isExactSnapshot ? { snapshot: full.key } : { revision, timeline }),
+    ...(snapshot === undefined ? { revision, timeline } : { snapshot }),
     ...changes,
     skipHashCheck: task.skipHashCheck,
     // Read-only users may see the reply, so the command must not contain password hashes. It reads them from the restored data instead.

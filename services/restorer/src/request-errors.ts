@@ -1,10 +1,11 @@
 import { type Failure, type Refusal, restoreRequestSchema } from '@etcd-ops/bus';
 import {
   ERROR_CODES,
-  type ErrorCode,
   EtcdOpsError,
-  type LocalizedText,
   PLAIN_SURFACE,
+  revisionOfState,
+  type ErrorCode,
+  type LocalizedText,
   type Surface,
 } from '@etcd-ops/core';
 import { statesOffered } from '@etcd-ops/texts';
@@ -28,6 +29,17 @@ export function errorOfFailure({ code, ...details }: Failure): EtcdOpsError {
 
 /** Returns the states that can be restored instead of a time whose state is unknown. Other failures have none. */
 export function choicesOf(failure: Failure | undefined): Pick<Refusal, 'choices'> {
+  const { states, timeline } = failure?.facts ?? {};
+  if (typeof states === 'string' && states !== '') {
+    return {
+      choices: states.split(' ').map((snapshot, index) => ({
+        note: `This is history ${index + 1}.`,
+        timeline: Number(timeline),
+        revision: revisionOfState(snapshot),
+        snapshot,
+      })),
+    };
+  }
   if (failure?.code !== 'TIME_UNCERTAIN' || failure.facts === undefined) return {};
   return {
     choices: statesOffered(failure.facts).map(({ name, ...state }) => ({ note: `This is ${name.en}.`, ...state })),

@@ -4,6 +4,7 @@ import {
   isEtcdOpsError,
   planRestoreFrom,
   resolveTime,
+  without,
   type Identities,
   type Inventory,
   type ObjectStore,
@@ -35,22 +36,22 @@ interface PlanContext {
  * @throws EtcdOpsError NO_BACKUP, USAGE, REVISION_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE.
  */
 export async function planCompaction(request: CompactRequest, context: PlanContext): Promise<CompactPlan> {
-  const { store, inventory, signal } = context;
+  const { store, inventory, identities, signal } = context;
   const options = compactRequestSchema.parse(request);
   const { allowOlder } = options;
-  const newest = await planRestoreFrom(store, inventory, { kind: 'latest' }, { signal, allowOlder });
+  const newest = await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal, allowOlder });
   const compactAt = await resolveCompactRevision(options, newest, context);
   // No history is to be kept, so any chain to the newest revision will do.
   if (compactAt === newest.revision) return { inventory, plan: newest, compactAt };
   // Plan again with only the full snapshots that still have the history from `compactAt` on.
-  const timelines = inventory.timelines
-    .filter(({ timeline }) => timeline === newest.timeline)
+  const timelines = without(inventory, newest.history?.excluded ?? new Set())
+    .timelines.filter(({ timeline }) => timeline === newest.timeline)
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const narrowed: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
   // Without the full snapshots that have too little history, the backups may not reach the newest revision. `allowOlder` lets the plan
   // succeed anyway, so that `noHistory` is thrown below.
-  const plan = await planRestoreFrom(store, narrowed, { kind: 'latest' }, { signal, allowOlder: true });
+  const plan = await planRestoreFrom(store, narrowed, { kind: 'latest' }, { identities, signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);
   }

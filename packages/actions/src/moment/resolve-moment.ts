@@ -60,7 +60,9 @@ export async function resolveMoment(
   reading?.catch(() => undefined);
   try {
     const settled = await settleMoment(store, inventory, to, { identities, signal });
-    const plan = await planRestoreFrom(store, inventory, settled.restoreTo, { identities, signal, allowOlder });
+    // A pin is passed by its name, because only a full snapshot that the user names by its file chooses between diverged histories.
+    const target = to.kind === 'snapshot' ? to : settled.restoreTo;
+    const plan = await planRestoreFrom(store, inventory, target, { identities, signal, allowOlder });
     const doubts = await momentDoubts(backups, to, plan, { ...options, records: await reading });
     // `timeAfterBackups` says all that `timeAfterLastCapture` does.
     const isUnknown = doubts.some(({ id }) => id === 'timeAfterBackups');

@@ -2,10 +2,11 @@ import {
   compareMoments,
   compareStates,
   compareToLatest,
+  distinctWarnings,
   EtcdOpsError,
+  isStateName,
   momentsOf,
   requirePin,
-  distinctWarnings,
   type Comparison,
   type KeyChange,
   type Moment,
@@ -121,7 +122,7 @@ async function compareInRepository(
   /** Returns which backup files to restore for one side of the diff. Returns undefined if that side is the running cluster. */
   const planFor = async (word: MomentWord): Promise<RestorePlan | undefined> => {
     if (word.kind === 'live') return undefined;
-    if (word.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], word.key);
+    if (word.kind === 'snapshot' && !isStateName(word.key)) requirePin(inventory.retention?.pins ?? [], word.key);
     const target = timeline === undefined ? word : { timeline, ...word };
     return (await resolveMoment(repository, target, { signal, allowOlder })).plan;
   };

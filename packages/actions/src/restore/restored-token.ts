@@ -16,6 +16,8 @@ export function restoredToken(
     // A file records neither its cluster nor a timeline.
     source: cause === 'file' ? lastRevisionDigest : [clusterId, plan.timeline],
     revision: plan.revision,
+    // Diverged histories have different data at the same revision.
+    diverged: plan.history?.stateName,
     startsAt: bumped?.revision ?? plan.revision,
     auth: [authRevision, authEnabled],
     leases: [changes.leases, changes.leaseUnknownTtlSeconds],

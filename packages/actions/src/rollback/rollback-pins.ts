@@ -3,6 +3,7 @@ import {
   createPin,
   EtcdOpsError,
   isEtcdOpsError,
+  isStateName,
   readRetentionRecords,
   removePin,
   type PinRecord,
@@ -106,9 +107,12 @@ export async function pinPresent(
     tag: tags.present,
   });
   if (unfinished !== undefined) return unfinished;
+  const { snapshot = '' } = request;
   const { record: target } = await createPin(store, {
     ...pinning,
-    target: { kind: 'revision', revision: moment.revision, timeline: moment.timeline ?? point.timeline },
+    target: isStateName(snapshot)
+      ? { kind: 'snapshot', key: snapshot }
+      : { kind: 'revision', revision: moment.revision, timeline: moment.timeline ?? point.timeline },
     reason: 'a rollback to this revision is under way',
     untilMs: nowMs + UNFINISHED_MS,
     tag: tags.target,

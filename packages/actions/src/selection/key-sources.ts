@@ -66,7 +66,9 @@ export function repositorySource(
     const hasBackups = inventory.timelines.some(
       (one) => one.timeline === timeline && one.fulls.length + one.deltas.length > 0,
     );
-    const lineage = hasBackups ? [await openLineage(store, inventory, { ...options, timeline, identities })] : [];
+    const lineage = hasBackups
+      ? [await openLineage(store, inventory, { ...options, timeline, identities, isLookup: true })]
+      : [];
     for (const one of timeline === undefined ? inventory.timelines : lineage) {
       yield* keyHistory(store, one, { ...options, ...keys, identities });
     }

@@ -1,4 +1,12 @@
-import { EtcdOpsError, isEtcdOpsError, keyAfter, latin1KeyText, type Moment, type MomentFacts } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  isStateName,
+  keyAfter,
+  latin1KeyText,
+  type Moment,
+  type MomentFacts,
+} from '@etcd-ops/core';
 import {
   BackupHistory as History,
   beforeHiddenUninstalls,
@@ -252,7 +260,10 @@ export async function readSelected(
     registryPrefixes: selection.registryPrefixes,
     otherRegistries: selection.otherRegistries,
     kinds: selection.kinds,
-    time: (await history?.timeOf(revision)) ?? (observedMs ? { ms: observedMs, isClose: false } : undefined),
+    // `history` has the times of every history, so it cannot date a state that was chosen among several.
+    time:
+      (await (isStateName(request.snapshot ?? '') ? undefined : history)?.timeOf(revision)) ??
+      (observedMs ? { ms: observedMs, isClose: false } : undefined),
     deletions: undefined,
     leaseTtls,
     clusterIds: repository === undefined ? [] : clusterIdsOf(repository, timeline),

@@ -6,14 +6,15 @@ import {
   isEtcdOpsError,
   makeScratch,
   restoreAround,
+  SCRATCH_MEMBER,
   startWorkTimer,
   systemClock,
+  targetOfPlan,
   targetOfVersion,
   type DatabaseOutcome,
   type ProofOutcome,
   type Rehearsal,
   type RehearsedRestore,
-  SCRATCH_MEMBER,
 } from '@etcd-ops/core';
 import { EtcdKeys, EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { Binary, GuardedProcess } from '@etcd-ops/local-servers';
@@ -58,7 +59,7 @@ async function rehearse(
   { plan, scratchDir, ...restore }: RehearsedRestore,
   { etcds, isOpen, check }: RehearsalOptions,
 ): ReturnType<Rehearsal['run']> {
-  const { revision, timeline } = plan;
+  const { revision } = plan;
   const { signal, onProgress, inventory } = restore;
   const { path, version: etcdVersion } = nearestEtcd(etcds, plan.full.manifest.etcdVersion);
   await using scratch = await makeScratch(scratchDir);
@@ -78,7 +79,7 @@ async function rehearse(
   const { database } = await restoreAround({
     ...restore,
     inventory: { ...inventory, timelines },
-    restoreTo: { kind: 'revision', revision, timeline },
+    restoreTo: targetOfPlan(plan),
     dataDirs: [{ member: SCRATCH_MEMBER, dataDir }],
     initialCluster: [{ name: SCRATCH_MEMBER, peerUrls: [address.peerUrl] }],
     token: `etcd-ops-${randomUUID()}`,

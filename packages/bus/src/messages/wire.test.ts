@@ -79,7 +79,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'plan-request': { schema: planRequestSchema, hash: '36b5bcd56975b0b4' },
   position: { schema: positionSchema, hash: '563b2ca8399fbaf2' },
   progress: { schema: progressSchema, hash: 'c925789461a8af3b' },
-  'restore-answer': { schema: restoreAnswerSchema, hash: '9b0c66a13b2d762a' },
+  'restore-answer': { schema: restoreAnswerSchema, hash: 'c999076bf0283910' },
   'restore-request': { schema: restoreRequestSchema, hash: '36b5bcd56975b0b4' },
   'rollback-answer': { schema: rollbackAnswerSchema, hash: '42099e4fc51263ec' },
   'rollback-request': { schema: rollbackRequestSchema, hash: '9bddb742a92a520a' },

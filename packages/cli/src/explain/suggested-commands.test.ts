@@ -30,3 +30,18 @@ test('the general remedy of a code gets them in both languages', async () => {
   const whole = expect.stringContaining("`etcd-ops status --bucket 'my backups'`");
   expect(await remedyOf(new EtcdOpsError('BACKUP_STALE', { message: 'Old' }))).toEqual({ en: whole, zh: whole });
 });
+
+test.for([
+  ['restore --time 1h --allow-older --data-dir d', 'restore --data-dir d --snapshot rev7@7-9-1'],
+  ['at 7 --bucket b -- kubectl get pods', 'at --bucket b --snapshot rev7@7-9-1 -- kubectl get pods'],
+  ['history key --bucket b', 'restore --snapshot rev7@7-9-1 --bucket b'],
+])('the command for a diverged history replaces the point in time of %s', async ([typed, expected]) => {
+  const call = await readCall(typed!.split(' '));
+  setCurrentCall(call);
+  const error = EtcdOpsError.relayed('PROOF_FAILED', {
+    message: 'Two histories',
+    remedy: (say) => say.command('restore', '--snapshot', 'rev7@7-9-1'),
+    facts: { states: 'rev7@7-9-1' },
+  });
+  expect(completeSuggestedCommands(error, call).remedy).toBe(`\`etcd-ops ${expected}\`.`);
+});

@@ -1,8 +1,8 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
 import { shellLine, statesOffered } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import type { Call } from '../options/call.ts';
-import { readsConfigFile } from '../options/flag-index.ts';
+import { flagsOf, readsConfigFile } from '../options/flag-index.ts';
 import { withoutSecrets } from '../options/hide-secrets.ts';
 import { givenFlags, TERMINAL } from '../output/reach-flags.ts';
 
@@ -14,7 +14,7 @@ export function completeSuggestedCommands(error: EtcdOpsError, call: Call): Etcd
   const { command, args } = call;
   if (!readsConfigFile(command)) return error;
   const given = failureTexts(error).remedy;
-  const remedy = { ...failureTexts(error, TERMINAL).remedy };
+  const remedy = { ...failureTexts(error, error.facts['states'] === undefined ? TERMINAL : repeating(call)).remedy };
   const { code, message, facts, cause, retriable } = error;
   // LOSS_OPEN means that etcd lost data which still exists in an earlier timeline. Suggest running the failed command again on that
   // timeline, except in two cases. The first is a command line that contains a secret (`withoutSecrets` returns undefined if there is no
@@ -42,4 +42,20 @@ export function completeSuggestedCommands(error: EtcdOpsError, call: Call): Etcd
   }
   if (remedy.en === given.en && remedy.zh === given.zh) return error;
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });
+}
+
+/** Matches the flags that select a point in time. The state of a history replaces them. */
+const MOMENT_FLAGS = /^(?:revision|time|timeline|snapshot|allow-older|before-delete(?:-prefix|-namespace)?)$/;
+
+/** Formats the command for a diverged history as the failed command with that history's `--snapshot`, or else as a restore. */
+function repeating(call: Call): Surface {
+  // A command with both flags works on one state, and not on a range of revisions.
+  const names = flagsOf(call.command).map(({ name }) => name);
+  if (!names.includes('snapshot') || !names.includes('allow-older')) return TERMINAL;
+  const others = givenFlags((flag) => !MOMENT_FLAGS.test(flag), call);
+  const words = call.command.argument?.name === 'moment' ? [] : call.words;
+  const start = [call.command.name, ...words, ...others];
+  const program =
+    call.command.runsProgram === true && call.args.includes('--') ? call.args.slice(call.args.indexOf('--')) : [];
+  return { ...TERMINAL, command: (_name, ...flags) => PLAIN_SURFACE.command(...start, ...flags, ...program) };
 }

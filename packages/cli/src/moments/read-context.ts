@@ -6,7 +6,7 @@ import {
   type ReadPoint,
 } from '@etcd-ops/actions/reads';
 import { momentSource, type KeySource } from '@etcd-ops/actions/selection';
-import { openMoment, type Moment, type StoredMoment } from '@etcd-ops/core';
+import { openMoment, targetOfPlan, type Moment, type StoredMoment } from '@etcd-ops/core';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { sayWarnings } from '../output/own-warnings.ts';
@@ -90,9 +90,9 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
   return {
     open,
     repository,
-    openPlanned: async ({ revision, timeline }): Promise<Moment> => {
+    openPlanned: async (plan): Promise<Moment> => {
       const { store, inventory, identities, isTranslated } = await repository();
-      const restoreTo = { kind: 'revision' as const, revision, timeline };
+      const restoreTo = targetOfPlan(plan);
       // A temporary conversion of another tool's backups is not cached.
       const cache = { ...momentCacheOf(sourceOptions), ...(isTranslated && { bytesMax: 0 }) };
       const opening = openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });

@@ -1,4 +1,4 @@
-import { readInventory, readRetentionRecords, requirePin, type PinRecord } from '@etcd-ops/core';
+import { isStateName, readInventory, readRetentionRecords, requirePin, type PinRecord } from '@etcd-ops/core';
 import { showTimesIn, UsageError } from '@etcd-ops/texts';
 import { parseMomentWord, TimeError, withNewestRevision, type MomentWord } from '@etcd-ops/texts/parse';
 import { understoodTime } from '../options/understood-time.ts';
@@ -24,7 +24,9 @@ export async function readMomentWord(typed: string, options: MomentWordOptions):
     word = withNewestRevision(word, await newestRevision(options));
   }
   // A name must be that of an existing pin. With --nats, the restorer service checks this.
-  if (word.kind === 'snapshot' && options.nats === undefined) requirePin(await readPins(options), word.key);
+  if (word.kind === 'snapshot' && options.nats === undefined && !isStateName(word.key)) {
+    requirePin(await readPins(options), word.key);
+  }
   // From here on, the command prints times in the zone that the user typed.
   if (word.kind === 'time') showTimesIn(word.zone);
   const note = word.kind === 'time' ? understoodTime(`"${typed}"`, word, options) : undefined;

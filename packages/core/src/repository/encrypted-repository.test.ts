@@ -17,7 +17,7 @@ import { deltaKey, fullKey, manifestKey } from './keys/object-key.ts';
 import { putDelta } from './put-delta.ts';
 import { repositoryHead } from './repository-head.ts';
 import { minute, SAMPLE_CLUSTER as cluster, SAMPLE_CLUSTER_ID, sampleManifest } from './testing/repository-samples.ts';
-import { planRestoreFrom } from './planning/resolve-time.ts';
+import { planRestoreFrom } from './histories/plan-one-history.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-encrypted-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));

@@ -19,7 +19,8 @@ import {
   SAMPLE_CLUSTER_ID,
   sampleManifest,
 } from './testing/repository-samples.ts';
-import { planRestoreFrom, resolveTime } from './planning/resolve-time.ts';
+import { resolveTime } from './planning/resolve-time.ts';
+import { planRestoreFrom } from './histories/plan-one-history.ts';
 
 let folder: string;
 let store: LocalStore;

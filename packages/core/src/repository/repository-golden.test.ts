@@ -20,6 +20,11 @@ import {
 import { sampleManifest } from './testing/repository-samples.ts';
 import { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './writers/writer-record.ts';
 
+const MANIFEST = {
+  ...sampleManifest({ revision: 123_456, compact: 1000, codec: 'zstd' }),
+  lastRevisionDigest: '079f5c7837599cdd98ef5b6dd4e6e32bc97af9d73fb262ef23cae1426a1065df',
+};
+
 /** Documents and names as written by version 1, and readable for ever. (ETCD_OPS_WRITE_GOLDEN=1 writes files that do not exist yet.) */
 async function golden(name: string, bytes: Buffer): Promise<Buffer> {
   const path = join(import.meta.dirname, 'fixtures', name);
@@ -31,7 +36,7 @@ async function golden(name: string, bytes: Buffer): Promise<Buffer> {
 
 test('a manifest of version 1', async () => {
   const manifest: FullManifest = {
-    ...sampleManifest({ revision: 123_456, compact: 1000, codec: 'zstd' }),
+    ...MANIFEST,
     authRevision: 5,
     proof: { kind: 'edge', rows: 12 },
   };
@@ -40,7 +45,7 @@ test('a manifest of version 1', async () => {
 
 test('a manifest of version 1 with its task', async () => {
   const manifest: FullManifest = {
-    ...sampleManifest({ revision: 123_456, compact: 1000, codec: 'zstd' }),
+    ...MANIFEST,
     taskId: 'full-2026-11-20T06:00:00.000Z',
     tick: '2026-11-20T06:00:00.000Z',
   };
@@ -59,7 +64,7 @@ test('a manifest of version 1 of a derived full', async () => {
 
 test('a manifest of version 1 with the checksums of its runs', async () => {
   const manifest: FullManifest = {
-    ...sampleManifest({ revision: 123_456, compact: 1000, codec: 'zstd' }),
+    ...MANIFEST,
     plainBytes: 2_100_000,
     plainCrc32: { runBytes: 1_048_576, runs: '0123456789abcdeffedcba98' },
     storedCrc32: '00c0ffee',
@@ -69,7 +74,7 @@ test('a manifest of version 1 with the checksums of its runs', async () => {
 
 test('a manifest of version 1 of an encrypted full that was read back', async () => {
   const manifest: FullManifest = {
-    ...sampleManifest({ revision: 123_456, compact: 1000, codec: 'zstd' }),
+    ...MANIFEST,
     encryption: { format: 'age', recipients: ['age1dkz87g2keu3rt4ln'] },
     readBack: true,
   };

@@ -61,7 +61,7 @@ export const clusterRecordSchema = lazily(() =>
       .exactOptional(),
     /**
      * The times at which a daemon most recently found deleted or damaged objects. `what` says which kind: full snapshots (`fulls`), the
-     * backups that restore the newest state (`chain`), or metadata (`records`).
+     * backups that restore the newest state (`chain`), or metadata (`records`). `histories` means that it found diverged histories instead.
      */
     losses: z.array(z.object({ what: z.string(), at: timeField() })).exactOptional(),
     /**

@@ -7,6 +7,7 @@ export { encodeModelLog } from '../formats/datadir/testing/model-log.ts';
 export { readWal } from '../formats/datadir/testing/wal-reader.ts';
 export { sampleIdentities, sampleRecipients } from '../formats/encryption/testing/encryption-samples.ts';
 export { rowsOfHistory, writeModelStore, type ModelRow, type Operation } from '../formats/mvcc/testing/model-store.ts';
+export { divergedRepository } from '../operations/restore/testing/diverged-repository.ts';
 export { TestRepository } from '../operations/restore/testing/repository-of.ts';
 export { faultyStore, type FaultyStore, type StoreFault } from '../storage/testing/faulty-store.ts';
 export { versionedStore } from '../storage/testing/versioned-store.ts';

@@ -93,7 +93,7 @@ export interface BackupFactsOptions {
   proofs: Proofs;
   /** Set to try the decryption of the newest backup. */
   decryption?: { identities: Identities | undefined };
-  /** Set to look up what was deleted for each open deletion alarm. */
+  /** Set to look up what was deleted for each open deletion alarm, and to compare encrypted backups that overlap. */
   naming?: { identities: () => Promise<Identities | undefined> };
   /** Set if the caller is a service that writes to this repository. These settings then override those in `cluster.json`. */
   writer?: { recipients: readonly string[] | undefined; identities: Identities | undefined };
@@ -116,8 +116,10 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const end = ranges.at(-1);
   const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const { proven } = proofs;
+  const isEncrypted = timeline?.fulls.at(-1)?.manifest.encryption !== undefined;
+  const identities = (decryption ?? writer)?.identities ?? (isEncrypted ? await naming?.identities() : undefined);
   const [chain, clusterRecord, standbys, clockSkew] = await Promise.all([
-    readNewestChain(store, inventory, { identities: (decryption ?? writer)?.identities, signal }),
+    readNewestChain(store, inventory, { identities, signal }),
     findClusterRecord(store, inventory.cluster, signal),
     findStandbys(store, inventory, signal),
     readClockSkew(store, inventory, signal),

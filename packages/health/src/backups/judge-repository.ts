@@ -177,10 +177,13 @@ function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext)
 }
 
 /** Returns only the most serious of these problems: a damaged object, a newest state that cannot be restored, or a gap. */
-function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[] {
+function judgeChains({ damaged, later, end, gaps, chain }: BackupFacts): HealthProblem[] {
   const [first] = damaged;
   if (first !== undefined) {
     return [{ id: 'damaged', facts: { count: damaged.length, ...first } }];
+  }
+  if (chain?.diverged?.isSettled === false) {
+    return [{ id: 'newest-not-restorable', facts: { revision: chain.diverged.revision - 1, isDiverged: true } }];
   }
   if (later !== undefined) return [{ id: 'newest-not-restorable', facts: { revision: end?.revision ?? 0, later } }];
   const newest = gaps.at(-1);

@@ -9,11 +9,15 @@ import {
   LocalStore,
   manifestKey,
   readInventory,
+  readProofs,
   RowBlock,
   RowBlockBuilder,
 } from '@etcd-ops/core';
+import { divergedRepository } from '@etcd-ops/core/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { readBackupFacts } from './backup-facts.ts';
 import { readNewestChain } from './newest-chain.ts';
+import { judgeRepository } from './judge-repository.ts';
 
 const CREATED_MS = Date.UTC(2026, 10, 20);
 const SHA256 = 'ab'.repeat(32);
@@ -92,4 +96,20 @@ test('distinguishes the bytes of another delta from an unreadable end', async ()
     { key: keyOf(11, 20), reason: 'it contains revisions 21 to 30 of timeline 1, which does not match its name' },
     { key: keyOf(21, 30), reason: expect.any(String) },
   ]);
+});
+
+test.for<[string, boolean | undefined]>([
+  ['old 7-7, old 7, new 7-9', false],
+  ['old 12, new 7-9', false],
+  ['old 7-12, old 12, new 7-9, new 9', true],
+  ['old 7-7, old 7, old 7-9 restarted', undefined],
+])('%s has diverged histories that are settled: %s', async ([backups, isSettled]) => {
+  let paths = 0;
+  const repository = await divergedRepository(() => join(directory, String(paths++)), `old 3, old 4-6, ${backups}`);
+  const [inventory, proofs] = [await repository.inventory(), await readProofs(repository.store, 'test')];
+  const facts = await readBackupFacts(repository.store, { inventory, proofs, nowMs: Date.now() });
+  expect([facts.chain!.diverged?.isSettled, facts.chain!.isSound]).toEqual([isSettled, isSettled !== false]);
+  expect(judgeRepository(facts, { nowMs: CREATED_MS }).filter(({ id }) => id !== 'future-dates')).toEqual(
+    isSettled === false ? [{ id: 'newest-not-restorable', facts: { revision: 6, isDiverged: true } }] : [],
+  );
 });

@@ -167,15 +167,29 @@ export const INVARIANT_PROBLEMS = {
   'backups-lost': problemKind<{ what: string }>({
     severity: 'warning',
     page: REPAIRS_PAGE,
-    describe: ({ what }) => ({
-      message: LOSSES[what] ?? LOSSES['chain']!,
-      advice: {
-        en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what deleted or damaged the backup files, such as a lifecycle rule of the bucket.',
-        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明备份文件被删除或损坏的原因，例如 bucket 的生命周期规则。',
-      },
-      lead: { en: 'To test the store:', zh: '检查存储：' },
-      command: ['check'],
-    }),
+    describe: ({ what }) =>
+      what === 'histories'
+        ? {
+            message: {
+              en: 'Two writers uploaded different histories for some revisions, as when an upload of the previous host arrives after etcd was restored.',
+              zh: '两个写入方为部分 revision 上传了不同的历史，例如 etcd 恢复之后，前一台主机的上传才到达。',
+            },
+            advice: {
+              en: 'No backup is lost, and this warning clears automatically. A restore of those revisions asks you to choose a history. Make sure that the previous etcd no longer runs.',
+              zh: '没有备份丢失，此警告会自行结束。恢复这些 revision 时，需要选择一段历史。请确认原来的 etcd 已不再运行。',
+            },
+            command: ['list'],
+            page: 'diverged.md#two-histories',
+          }
+        : {
+            message: LOSSES[what] ?? LOSSES['chain']!,
+            advice: {
+              en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what deleted or damaged the backup files, such as a lifecycle rule of the bucket.',
+              zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明备份文件被删除或损坏的原因，例如 bucket 的生命周期规则。',
+            },
+            lead: { en: 'To test the store:', zh: '检查存储：' },
+            command: ['check'],
+          },
   }),
 
   'record-missing': problemKind({

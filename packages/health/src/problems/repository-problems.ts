@@ -82,21 +82,35 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  /** `later` describes what was captured after `revision`. */
-  'newest-not-restorable': problemKind<{ revision: number; later: string }>({
+  /** `later` describes what was captured after `revision`. `isDiverged` means that several histories follow that revision. */
+  'newest-not-restorable': problemKind<{ revision: number; later?: string; isDiverged?: true }>({
     severity: 'critical',
     page: BROKEN_PAGE,
-    describe: ({ revision, later }) => ({
-      message: {
-        en: `The backups can be restored only up to revision ${formatCount(revision)}, although later changes were captured: ${later}.`,
-        zh: `备份只能恢复到 revision ${formatCount(revision)}，但捕获过之后的变更（${later}）。`,
-      },
-      advice: (say) => ({
-        en: `Copy the missing files back into the store, or take a full snapshot (${say.command('snapshot', '--once', '--like-daemon')}) while the cluster is still running. To see what is missing:`,
-        zh: `请找回缺失的对象，或趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）。查看缺失的内容：`,
-      }),
-      command: ['list'],
-    }),
+    describe: ({ revision, later, isDiverged }) =>
+      isDiverged
+        ? {
+            message: {
+              en: `Two writers uploaded different histories after revision ${formatCount(revision)}, as when an upload of the previous host arrives after etcd was restored. A restore of the newest state requires you to choose between them.`,
+              zh: `两个写入方在 revision ${formatCount(revision)} 之后上传了不同的历史，例如 etcd 恢复之后，前一台主机的上传才到达。恢复最新状态时需要从中选择。`,
+            },
+            advice: {
+              en: 'The next full snapshot shows which history etcd continues, and a running daemon takes it by itself. To see the histories:',
+              zh: '下一个全量备份会表明 etcd 延续的是哪段历史，运行中的守护进程会自行完成该备份。查看这些历史：',
+            },
+            command: ['restore', '--plan'],
+            page: 'diverged.md#two-histories',
+          }
+        : {
+            message: {
+              en: `The backups can be restored only up to revision ${formatCount(revision)}, although later changes were captured: ${later}.`,
+              zh: `备份只能恢复到 revision ${formatCount(revision)}，但捕获过之后的变更（${later}）。`,
+            },
+            advice: (say) => ({
+              en: `Copy the missing files back into the store, or take a full snapshot (${say.command('snapshot', '--once', '--like-daemon')}) while the cluster is still running. To see what is missing:`,
+              zh: `请找回缺失的对象，或趁集群仍在运行时做一次全量备份（${say.command('snapshot', '--once', '--like-daemon')}）。查看缺失的内容：`,
+            }),
+            command: ['list'],
+          },
   }),
 
   'other-cluster': problemKind<{ stored: string; live: string }>({

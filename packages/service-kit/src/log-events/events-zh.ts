@@ -113,6 +113,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'leases-unseen': '查询租约 TTL 失败',
   'last-state-pinned': '已固定分叉之前的最后状态；可用 unpin 解除',
   'objects-lost': '仓库中的对象被删除或损坏',
+  'histories-differ': '两个写入方上传了不同的历史',
   'repair-failed': '无法修复仓库',
   'keys-lost': '集群的大部分 key 已消失',
   'deletion-alarm': '发生了一次删除，可能是误操作',

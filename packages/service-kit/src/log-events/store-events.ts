@@ -45,6 +45,11 @@ export const STORE_EVENTS = {
     'Objects of the repository were deleted or damaged',
     'The field `what` names the damaged part: `fulls` (full snapshots), `chain` (the backup chain) or `records`. The daemon takes a full snapshot, or writes the record again.',
   ],
+  'histories-differ': [
+    'warn',
+    'Two writers uploaded different histories',
+    'An upload of the previous host may have arrived after etcd was restored. A restore of the affected revisions asks which history to use. A new full snapshot makes the newest state unambiguous.',
+  ],
   'repair-requested': ['info', 'Requested a full snapshot to repair the backups'],
   'repair-failed': [
     'warn',

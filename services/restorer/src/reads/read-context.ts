@@ -1,10 +1,11 @@
 import type { WantedRestore } from '@etcd-ops/actions/restore';
 import { storeOf, flushEvents } from '@etcd-ops/bus';
 import {
+  distinctWarnings,
   EtcdOpsError,
   openMoment,
-  distinctWarnings,
   runAsPodJob,
+  targetOfPlan,
   type MomentCacheOptions,
   type RestorePlan,
   type RestoreTarget,
@@ -113,9 +114,17 @@ export async function openPlanned(
   { moments, cache, signal, onProgress }: ReadContext,
   wanted?: RestoreTarget,
 ): Promise<UsedMoment> {
-  const { timeline, revision, full } = plan;
-  const restoreTo: RestoreTarget = wanted?.kind === 'snapshot' ? wanted : { kind: 'revision', revision, timeline };
-  const name = [store.description, inventory.cluster, timeline, revision, full.key, full.manifest.storedSha256];
+  const { timeline, revision, full, history } = plan;
+  const restoreTo = wanted?.kind === 'snapshot' ? wanted : targetOfPlan(plan);
+  const name = [
+    store.description,
+    inventory.cluster,
+    timeline,
+    revision,
+    full.key,
+    full.manifest.storedSha256,
+    history?.id,
+  ];
   const open = async (report: OnProgress) =>
     await openMoment({
       store,

@@ -108,3 +108,25 @@ test('a record that was not written yet is not lost', skipFor(missingServers()),
   await store.delete(['test/cluster.json']);
   expect(await lossesBeside('import', repair), 'deleted after it was seen').toEqual(['records']);
 });
+
+test('diverged histories are recorded once, and not as deleted files', skipFor(missingServers()), async () => {
+  await using fixture = await ServiceFixture.start({ spec: { name: 'test', endpoints: ['127.0.0.1:1'] } });
+  const store = new LocalStore(fixture.spec.store.bucket);
+  await store.put('test/full', Buffer.from('full'));
+  const repair = new RepositoryRepair(await fixture.createContext('restorer'));
+  const reconcile = async (isSettled: boolean) =>
+    await repair.reconcile({
+      spec: fixture.spec,
+      store,
+      line: { capture: { watching: true }, last: {} },
+      reading: { invariants: { chain: isSettled ? 'yes' : 'no' }, problems: [] },
+      inventory: { cluster: 'test', timelines: [] },
+      backups: {
+        chain: { diverged: { revision: 52, otherEndMs: 1, isSettled } },
+        newestFull: { key: 'test/full' },
+        record: (await readClusterRecord(store, 'test')) ?? {},
+      },
+    } as never);
+  expect([await reconcile(false), await reconcile(true)]).toEqual([true, false]);
+  expect(await readClusterRecord(store, 'test')).toMatchObject({ losses: [{ what: 'histories' }] });
+});

@@ -42,8 +42,8 @@ import {
  */
 const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
 
-/** What the repository has lost: all full snapshots, part of the newest backup chain, or metadata records. */
-type Loss = 'fulls' | 'chain' | 'records';
+/** What the repository has lost: all full snapshots, part of the newest backup chain, metadata records, or its single history. */
+type Loss = 'fulls' | 'chain' | 'records' | 'histories';
 type Context = Pick<ServiceContext, 'bus' | 'clock' | 'logger'>;
 
 interface Observed extends RepositoryContents {
@@ -106,7 +106,12 @@ export class RepositoryRepair {
     const isFirstRecord = await this.#ensureFirstRecord(observed);
     const recordLoss = isFirstRecord ? undefined : this.#lossOfRecord(observed);
     // Only one loss is recorded, the first in this order. If no full snapshot is left, it always counts as the loss of all of them.
-    const loss = this.#unrecordedLoss ?? lossBeforeFull(observed, lastFull) ?? recordLoss ?? timelineLoss;
+    const loss =
+      this.#unrecordedLoss ??
+      lossBeforeFull(observed, lastFull) ??
+      recordLoss ??
+      timelineLoss ??
+      lossOfOneHistory(observed);
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
     else if (typeof backups.record === 'object') this.#lastRecord = backups.record;
     this.#unrecordedLoss = undefined;
@@ -132,7 +137,7 @@ export class RepositoryRepair {
    * Requests a full snapshot if the backups cannot be restored because some are missing or cannot be decrypted. Returns the loss of backups
    * to record. If a full snapshot is already queued, for example because the cluster's history has just diverged, no loss is returned.
    */
-  async #requestFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
+  async #requestFull({ spec: { name: cluster }, reading, inventory, backups }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
     const brokenInvariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
     if (brokenInvariant === undefined) this.#fullBackoff = { count: 0, nextMs: 0 };
@@ -146,6 +151,8 @@ export class RepositoryRepair {
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
     this.#fullBackoff = { count: count + 1, nextMs: monotonicMs(clock) + pauseMs };
     logger.info('repair-requested', { cluster, invariant: brokenInvariant, task: id });
+    // Diverged histories have a loss of their own, because no file was deleted or damaged.
+    if (backups.chain?.diverged?.isSettled === false) return undefined;
     // A failed verification is reported as a separate problem, and not as a loss.
     const isDueToFailedProof =
       inventory.doubts !== undefined && !reading.problems.some((one) => one.id === 'newest-not-restorable');
@@ -256,7 +263,8 @@ export class RepositoryRepair {
     const { spec, store, signal } = observed;
     const { clock, logger } = this.#context;
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
-    logger.warn('objects-lost', { cluster, what });
+    if (what === 'histories') logger.warn('histories-differ', { cluster });
+    else logger.warn('objects-lost', { cluster, what });
     const storedRecord = await findClusterRecord(store, cluster, signal);
     if (storedRecord === 'later-format') return;
     const known = [storedRecord, this.#lastRecord].find(
@@ -303,6 +311,16 @@ function lossBeforeFull(
   }
   const isUnrecordedLoss = typeof record === 'object' && !record.losses?.some(({ at }) => at > emptiedAfter);
   return isUnrecordedLoss ? 'fulls' : undefined;
+}
+
+/** Returns the loss for diverged histories that `cluster.json` does not record yet. Hosts without the private key learn of them there. */
+function lossOfOneHistory({ backups: { chain, record } }: Observed): Loss | undefined {
+  const diverged = chain?.diverged;
+  if (diverged === undefined || typeof record !== 'object') return undefined;
+  const isRecorded = record.losses?.some(
+    ({ what, at }) => what === 'histories' && Date.parse(at) >= diverged.otherEndMs,
+  );
+  return isRecorded === true ? undefined : 'histories';
 }
 
 /** Checks that an object that the inspection found still exists. After an unmount, a repair would write into the empty mount point. */

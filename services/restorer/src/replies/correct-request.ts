@@ -9,6 +9,9 @@ import { mendFields, nameMeant, type MendedFields } from './mend-fields.ts';
 import { changed, proposalsFor, type Proposal } from './proposals.ts';
 import { tryProposal, type ReplyHost } from './try-proposal.ts';
 
+/** Matches the fields that select a point in time. */
+const MOMENT_FIELDS = /^(?:revision|timeline|snapshot|allowOlder|beforeDelete(?:Prefix|Namespace)?)$/;
+
 const CLUSTERS_MAX = 20;
 /** These endpoints get no suggested request. Only the console calls them, and a `live` request may contain passwords and values. */
 const CONSOLE_ENDPOINTS = new Set(['live', 'view', 'view-here', 'page']);
@@ -48,12 +51,13 @@ export async function correctRequest(
   if (choices !== undefined && given !== undefined) {
     // The id is dropped, because the refused restore has used it.
     const { time: _time, id: _id, ...kept } = given;
+    const ofNoMoment = Object.fromEntries(Object.entries(kept).filter(([field]) => !MOMENT_FIELDS.test(field)));
     return {
-      choices: choices.map(({ note, timeline, revision }) => ({
-        timeline,
-        revision,
-        ...toCorrection({ endpoint: endpoint.name, fields: { ...kept, revision, timeline }, notes: [note] }),
-      })),
+      choices: choices.map(({ note, timeline, revision, snapshot }) => {
+        const fields = snapshot === undefined ? { ...kept, revision, timeline } : { ...ofNoMoment, snapshot };
+        const correction = toCorrection({ endpoint: endpoint.name, fields, notes: [note] });
+        return { timeline, revision, ...(snapshot !== undefined && { snapshot }), ...correction };
+      }),
     };
   }
   const isPoolUnserved = error.code === 'BUS_UNREACHABLE' && given?.['pool'] !== undefined;

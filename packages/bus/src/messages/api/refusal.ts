@@ -24,9 +24,16 @@ export const refusalSchema = z.object({
   /** How many names `clusters` leaves out. */
   moreClusters: z.int().exactOptional(),
   correction: correctionSchema.exactOptional(),
-  /** If the state at the requested time is unknown, these are the states to choose from, each with the request that restores it. */
+  /**
+   * If the state at the requested time is unknown, or the backups have diverged histories, these are the states to choose from, each with
+   * the request that restores it. `snapshot` selects the state of one history.
+   */
   choices: z
-    .array(correctionSchema.partial().extend({ note: z.string(), timeline: z.int(), revision: z.int() }))
+    .array(
+      correctionSchema
+        .partial()
+        .extend({ note: z.string(), timeline: z.int(), revision: z.int(), snapshot: z.string().exactOptional() }),
+    )
     .exactOptional(),
   /** The validation errors, each with the path of the invalid field. */
   issues: z.array(z.object({ path: z.string(), message: z.string() })).exactOptional(),

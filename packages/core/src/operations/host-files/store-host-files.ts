@@ -9,7 +9,7 @@ import { newestFullOf } from '../../repository/newest-full.ts';
 import { noBackup } from '../../repository/planning/not-restorable.ts';
 import { parseObjectKey } from '../../repository/keys/object-key.ts';
 import type { RestoreTarget } from '../../repository/planning/plan-restore.ts';
-import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
+import { planRestoreFrom } from '../../repository/histories/plan-one-history.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { packHostFiles, unpackHostFiles } from './archive.ts';
 import { HOST_FILES_BYTES_MAX, type HostFile } from './host-file.ts';

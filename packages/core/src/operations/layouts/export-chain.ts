@@ -9,7 +9,7 @@ import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import { DeltaCoverage } from '../../repository/planning/coverage.ts';
-import { requireOneHistory } from '../../repository/planning/diverged-deltas.ts';
+import { requireOneHistory } from '../../repository/histories/plan-one-history.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
@@ -127,7 +127,7 @@ export async function exportChain(links: readonly ExportLink[], options: ExportO
       revision: to,
       deltas: chooseDeltas(timeline.deltas, full.revision, to)!,
     };
-    await requireOneHistory(source, { timelines: [timeline] }, chain, options);
+    await requireOneHistory(source, { cluster: full.manifest.cluster, timelines: [timeline] }, chain, options);
   }
   for (const link of links) {
     if (link.writesFull) {

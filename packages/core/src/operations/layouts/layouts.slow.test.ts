@@ -11,7 +11,7 @@ import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvc
 import { restorableRanges } from '../../repository/planning/coverage.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { planRestore, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
-import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
+import { planRestoreFrom } from '../../repository/histories/plan-one-history.ts';
 import { STORED_PLAIN } from '../../repository/packing.ts';
 import { restore } from '../restore/restore.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';

@@ -11,6 +11,8 @@ import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
 import type { KeySelection } from './selected-moment.ts';
 import { sortKeys } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
+import { findDivergence } from '../../repository/planning/diverged-deltas.ts';
+import { findOverlaps } from '../../repository/planning/overlaps.ts';
 
 export interface ChangesOfDeltasOptions extends DeltaSpan {
   range?: KeyRange | undefined;
@@ -31,12 +33,13 @@ const CREATE_REVISION_TAG = 0x10;
  * no full snapshot is needed. A key's first change in those deltas shows whether the key existed at the earlier revision. It existed if
  * that change is a deletion, or a put with an earlier create revision.
  *
- * Returns undefined if the deltas do not connect the two revisions. The result can be iterated only once.
+ * Returns undefined if the deltas do not connect the two revisions, or belong to diverged histories. The result can be iterated only once.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<Iterable<KeyChange> | undefined> {
   const deltas = chooseDeltas(options.deltas, options.from, options.to);
   if (deltas === undefined) return undefined;
+  if (await findDivergence(options.store, findOverlaps(options.deltas, options), options)) return undefined;
   const expectedKeys = Math.min(options.to - options.from, KEYS_EXPECTED_MAX);
   const changes = new ChangedKeys(keyMatcher(options.range ?? {}, options.isSelected), expectedKeys);
   await readDeltaRows(

@@ -58,7 +58,7 @@ export async function compareStates(options: CompareStatesOptions): Promise<Comp
   const later = await open(after);
   const earlier = await open(before);
   if (fromDeltas !== undefined) return { ...fromDeltas, moments: { before: earlier, after: later } };
-  const isOneHistory = before !== undefined && before.timeline === after?.timeline;
+  const isOneHistory = before !== undefined && after !== undefined && isOfOneHistory(before, after);
   return compareMoments(earlier, later, { selection, isOneHistory });
 }
 
@@ -66,7 +66,7 @@ export async function compareStates(options: CompareStatesOptions): Promise<Comp
 async function compareByDeltas(options: CompareStatesOptions): Promise<Comparison | undefined> {
   const { before, after, selection, inventory, store, identities, signal, onBytes } = options;
   if (before === undefined || after === undefined) return undefined;
-  if (before.timeline !== after.timeline || before.revision > after.revision) return undefined;
+  if (!isOfOneHistory(before, after) || before.revision > after.revision) return undefined;
   try {
     const changes = await changesOfDeltas({
       store,
@@ -96,6 +96,10 @@ export function compareMoments(
   const [selectedBefore, selectedAfter] = [selectedMoment(before, selection), selectedMoment(after, selection)];
   const changes = changesOfMoments(selectedBefore, selectedAfter, { isOneHistory });
   return { before: before.facts, after: after.facts, changes, moments: { before, after } };
+}
+
+function isOfOneHistory(one: RestorePlan, other: RestorePlan): boolean {
+  return one.timeline === other.timeline && one.history?.id === other.history?.id;
 }
 
 function sideOf({ revision, timeline, latestObservedMs }: RestorePlan): ComparedSide {

@@ -11,6 +11,7 @@ import { resolveTime } from '../../repository/planning/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { fileOfFull } from '../restore/rows-of-full.ts';
 import { traceOrigin, type TraceOptions } from './trace-origin.ts';
+import { withContinuedHistories } from '../../repository/histories/continued-history.ts';
 
 export interface LineageOptions extends TraceOptions {
   /** The number of the timeline to start from. The default is the newest timeline that has backups. */
@@ -19,6 +20,8 @@ export interface LineageOptions extends TraceOptions {
    * Limits how far back the history is followed. If the cluster was restored before this time, the history before that restore is omitted.
    */
   sinceMs?: number | undefined;
+  /** Set if the lineage only serves to find the names of keys, so that diverged histories are no reason to refuse. */
+  isLookup?: boolean | undefined;
 }
 
 const UNREADABLE_EXIT_CODES: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.IDENTITY_MISSING.exit];
@@ -30,7 +33,7 @@ const traced = new Map<string, Origin | undefined>();
  * Returns the lineage of a timeline. This requires the origin of each restore. The manifest of a full snapshot normally records the origin.
  * It does not if it was written before etcd-ops 0.4, or without the decryption key. The origin is then found by reading the first full
  * snapshot after that restore.
- * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
+ * @throws EtcdOpsError NO_BACKUP, PROOF_FAILED for diverged histories, STORE_FAILED, CANCELLED.
  */
 export async function openLineage(
   store: ObjectStore,
@@ -38,7 +41,7 @@ export async function openLineage(
   options: LineageOptions = {},
 ): Promise<Lineage> {
   const wantedTimeline = lineageOf(given, options.timeline).timeline.timeline;
-  let inventory = given;
+  let inventory = await withContinuedHistories(store, given, { ...options, wanted: wantedTimeline });
   // Process the oldest timeline first. Finding the origin of a restore requires the complete history of the earlier timelines.
   for (const { timeline } of given.timelines.filter((one) => one.timeline <= wantedTimeline)) {
     const current = inventory.timelines.find((one) => one.timeline === timeline)!;

@@ -8,9 +8,9 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import type { Inventory } from '../../repository/inventory.ts';
-import type { RestorePlan, RestoreTarget } from '../../repository/planning/plan-restore.ts';
+import { targetOfPlan, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { deltasNotInDoubt } from '../../repository/proofs/proof-doubts.ts';
-import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
+import { findDiverged, planRestoreFrom } from '../../repository/histories/plan-one-history.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { restoreAround, type RestoreAroundOptions, type RestoreAroundReport } from '../restore/restore-around.ts';
 import { checkTargetPaths } from '../restore/target-paths.ts';
@@ -87,9 +87,11 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   const { revision, timeline, full: base } = plan;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
   // If the caller asked for a time, the restore plan has resolved it to a revision. Use that revision from here on.
-  const resolvedTarget: RestoreTarget =
-    restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
-  const readLater = async ({ revision: from }: CachedFacts): Promise<LaterRows | undefined> => {
+  const resolvedTarget = restoreTo.kind === 'snapshot' ? restoreTo : targetOfPlan(plan);
+  const readLater = async ({ revision: from, full: cachedKey }: CachedFacts): Promise<LaterRows | undefined> => {
+    // An entry that was built from another full snapshot may belong to another history.
+    const full = fulls.find(({ key }) => key === cachedKey && key !== base.key);
+    if (full && (await findDiverged(store, inventory, { ...plan, full }, options))) return undefined;
     // Do not use deltas that failed a verification, unless the restore plan uses them too. A plan uses such a delta only if no other backup
     // has the revision, and it then includes a warning.
     const deltas =
@@ -107,14 +109,14 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
     {
       plan,
       source: { store, identities },
-      origin: JSON.stringify([store.description, inventory.cluster]),
+      origin: JSON.stringify([store.description, inventory.cluster, ...(plan.history ? [plan.history.id] : [])]),
       // A cache entry is valid only while the full snapshot that it was built from is still in the repository.
       isCurrent: ({ full, fullSha256 }) =>
         (restoreTo.kind !== 'snapshot' || full === base.key) &&
         fulls.some(({ key, manifest }) => key === full && manifest.storedSha256 === fullSha256),
       restore: (target, isLayered) =>
         restoreAround({ ...target, store, inventory, identities, restoreTo: resolvedTarget, isLayered }),
-      readLater: restoreTo.kind === 'snapshot' ? undefined : readLater,
+      readLater: restoreTo.kind === 'snapshot' || plan.history !== undefined ? undefined : readLater,
     },
     options,
   );

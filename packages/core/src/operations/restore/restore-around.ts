@@ -1,10 +1,9 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
-import { requireOneHistory } from '../../repository/planning/diverged-deltas.ts';
+import { planRestoreFrom, requireOneHistory } from '../../repository/histories/plan-one-history.ts';
 import type { DeltaEntry, Inventory } from '../../repository/inventory.ts';
-import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
+import { planRestore, without, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { recordDamage } from '../../repository/proofs/record-damage.ts';
-import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
 import { holdPlan } from '../retention/hold-plan.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
@@ -70,7 +69,8 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
  * that can still be restored. Other errors are as for `restore`.
  */
 export async function restorePlanned(options: RestorePlannedOptions): Promise<RestoreAroundReport> {
-  const { inventory, isFixed, receipt, ...rest } = options;
+  const { inventory: listed, isFixed, receipt, ...rest } = options;
+  const inventory = without(listed, options.plan.history?.excluded ?? new Set());
   const { store, signal } = options;
   const exclude = new Set<string>();
   const damaged: DamageFound[] = [];
@@ -109,14 +109,14 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
       if (error.code !== 'STORE_NOT_FOUND') {
         await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], signal);
       }
-      plan = planWithout(options, exclude, plan, error);
+      plan = planWithout({ inventory, isFixed }, exclude, plan, error);
     }
   }
 }
 
 /** Plans the same restore again, without the damaged objects. A snapshot that the user requested by name is not replaced. */
 function planWithout(
-  { inventory, isFixed }: RestorePlannedOptions,
+  { inventory, isFixed }: Pick<RestorePlannedOptions, 'inventory' | 'isFixed'>,
   exclude: ReadonlySet<string>,
   { revision, timeline }: RestorePlan,
   damage: DamagedObjectError,

@@ -7,6 +7,7 @@ import type { RetentionCode } from './retention-decision.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls, type RetentionClock } from './wanted-fulls.ts';
 import { windowNeeds, type WindowNeed } from './window.ts';
+import { contestedFulls } from '../../repository/histories/contested-fulls.ts';
 
 /** If no new backups arrive, the hourly, daily and other calendar rules treat time as stopped this long after the newest backup. */
 const CALENDAR_STOPS_MS = 86_400_000;
@@ -61,11 +62,16 @@ export function keptChains(
       ? windowNeeds(inventory, chainsOf, { startMs: clock.agingMs - windowMs, windowMs, keptFulls: keptWithoutWindow })
       : new Map<number, WindowNeed>();
   return new Map(
-    inventory.timelines.map(({ timeline }) => {
+    inventory.timelines.map(({ timeline, ...backups }) => {
       const timelineChains = chainsOf.get(timeline)!;
       const window = needs.get(timeline);
       const pins = (options.pins ?? []).filter((pin) => pin.timeline === timeline);
-      const kept = keptOf(timelineChains, required, { window, pins, withBase: policy.deltaRetention === 'with-base' });
+      const kept = keptOf(timelineChains, required, {
+        window,
+        pins,
+        withBase: policy.deltaRetention === 'with-base',
+        contested: contestedFulls(backups, inventory.writers),
+      });
       return [
         timeline,
         { ...kept, chains: timelineChains, window, isClosed: timeline < (lastWithFull?.timeline ?? 0) },
@@ -103,7 +109,17 @@ function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
 function keptOf(
   timelineChains: readonly Chain[],
   { newest, newestTrusted, newestCounted, proven, wanted, hosts }: RequiredFulls,
-  { window, pins, withBase }: { window: WindowNeed | undefined; pins: readonly PinnedPoint[]; withBase: boolean },
+  {
+    window,
+    pins,
+    withBase,
+    contested,
+  }: {
+    window: WindowNeed | undefined;
+    pins: readonly PinnedPoint[];
+    withBase: boolean;
+    contested: ReadonlySet<FullEntry>;
+  },
 ): Pick<KeptChains, 'fulls' | 'spans'> {
   const fulls = new Map<string, { code: RetentionCode; reason: string }>();
   const spans: KeptChains['spans'] = [];
@@ -149,6 +165,17 @@ function keptOf(
     const names = hosts.get(chain.full.key);
     if (names === undefined) continue;
     keep(chain, 'host-files', `has the newest files of ${names.join(' and ')}`, chain.full.revision);
+  }
+  // The order is descending, because the snapshot that this keeps may be contested too.
+  for (const [index, { full }] of [...timelineChains.entries()].toReversed()) {
+    const previous = timelineChains[index - 1];
+    if (previous === undefined || !contested.has(full) || !fulls.has(full.key)) continue;
+    keep(
+      previous,
+      'rule',
+      'the next full snapshot may belong to another history',
+      Math.min(previous.to, full.revision),
+    );
   }
   return { fulls, spans };
 }

@@ -9,7 +9,7 @@ import { releasePin } from '../../repository/pin-releases.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/planning/plan-restore.ts';
 import { markedKeys, readRetentionRecords, type RetentionRecords } from '../../repository/read-retention-records.ts';
-import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
+import { planRestoreFrom } from '../../repository/histories/plan-one-history.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/keys/retention-key.ts';
 import { encodePin, type PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';

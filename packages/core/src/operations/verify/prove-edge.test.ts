@@ -8,6 +8,7 @@ import { rowsOfHistory, writeModelStore, type ModelRow } from '../../formats/mvc
 import type { Origin } from '../../repository/full-manifest.ts';
 import { listProofs } from '../../repository/proofs/read-proofs.ts';
 import type { ProofRecord } from '../../repository/proofs/proof-record.ts';
+import { divergedRepository } from '../restore/testing/diverged-repository.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { edgeSpans } from './edge-span.ts';
 import { proveEdge } from './prove-edge.ts';
@@ -261,4 +262,14 @@ test('spans: what deltas contain up to S, after what is settled or the previous 
     { from: 41, to: 50 },
   ]);
   expect(span(50)).toEqual([]);
+});
+
+test('a sound full snapshot does not fail against the late delta of another history', async () => {
+  const backups = 'old 3, old 4-6, old 7-10, new 7-8, new 9-10, new 11-12, new 12';
+  const repository = await divergedRepository(() => scratch.file(), backups);
+  const [{ store }, timeline] = [repository, (await repository.inventory()).timelines[0]!];
+  const full = timeline.fulls.at(-1)!;
+  using file = BoltFile.open(store.localPath(full.key)!);
+  const proof = await proveEdge({ store, timeline, full, file, settledTo: 0, spoolDir: scratch.file() });
+  expect(proof).toMatchObject({ verdict: 'ok', from: 11, to: 12 });
 });

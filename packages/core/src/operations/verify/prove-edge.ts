@@ -15,10 +15,12 @@ import { raisedTo } from '../moments/trace-origin.ts';
 import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { checkDeltaObject } from './check-delta-object.ts';
-import { RowComparison, type RowDifference } from './compare-rows.ts';
+import { RowComparison, type RowDifference } from '../../formats/mvcc/compare-rows.ts';
 import { digestOfRevisionIn } from '../../formats/delta/delta-digest.ts';
 import { edgeSpans, type EdgeTimeline, type RevisionSpan } from './edge-span.ts';
 import { isUnreadableHere } from './unreadable.ts';
+import { findDivergence } from '../../repository/planning/diverged-deltas.ts';
+import { findOverlaps } from '../../repository/planning/overlaps.ts';
 
 export interface ProveEdgeOptions {
   store: ObjectStore;
@@ -56,7 +58,8 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
   const { timeline, full, settledTo, now = Date.now } = options;
   const beganMs = monotonicMs();
   const restoreRevision = lastRestoreRevision(options);
-  const spans = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoreRevision);
+  const unsettled = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoreRevision);
+  const spans = await afterDivergedDeltas(unsettled, options);
   const tally: EdgeTally = { deltas: 0, rows: 0, rowBytes: 0, leases: new Map() };
   // The comparison fills in `tally`.
   const outcome = spans.length === 0 ? NOTHING_TO_COMPARE : await compareSpans(spans, tally, options);
@@ -89,6 +92,14 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
   // `raisedTo` finds a revision bump in the database itself.
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
+}
+
+/** Leaves out the revisions for which deltas contradict each other. A sound snapshot would fail against those of the other history. */
+async function afterDivergedDeltas(spans: RevisionSpan[], options: ProveEdgeOptions): Promise<RevisionSpan[]> {
+  const overlaps = spans.flatMap((span) => findOverlaps(options.timeline.deltas, span));
+  if ((await findDivergence(options.store, overlaps, options)) === undefined) return spans;
+  const sharedTo = overlaps.reduce((most, [one, other]) => Math.max(most, Math.min(one.last, other.last)), 0);
+  return spans.map(({ from, to }) => ({ from: Math.max(from, sharedTo + 1), to })).filter(({ from, to }) => from <= to);
 }
 
 type EdgeOutcome = Pick<ProofRecord, 'verdict' | 'problem' | 'difference' | 'deltaKeys' | 'isUnreadable'>;

@@ -5,7 +5,8 @@ import { faultyStore } from '../../storage/testing/faulty-store.ts';
 import type { FullManifest } from '../full-manifest.ts';
 import { readInventory } from '../read-inventory.ts';
 import { minute, putDelta, putFull } from '../testing/repository-samples.ts';
-import { planRestoreFrom, resolveTime } from './resolve-time.ts';
+import { resolveTime } from './resolve-time.ts';
+import { planRestoreFrom } from '../histories/plan-one-history.ts';
 
 /** A revision, and the second of its timestamp. */
 type Stamp = [number, number];

@@ -8,7 +8,7 @@ import { readInventory } from '../read-inventory.ts';
 import { encodeTimelineRecord } from '../repository-records.ts';
 import { minute, putDelta, putFull, SAMPLE_CLUSTER_ID } from '../testing/repository-samples.ts';
 import { planRestore } from './plan-restore.ts';
-import { planRestoreFrom } from './resolve-time.ts';
+import { planRestoreFrom } from '../histories/plan-one-history.ts';
 
 interface Scene {
   /** A revision, the second of the snapshot, and what distinguishes it from the snapshot of a daemon in timeline 1. */

@@ -3,7 +3,7 @@
 // - A merged delta's name has the same last revision and time as the last of the small deltas that it was made from. Only a merged delta
 //   may replace other deltas, because the merge has checked that their contents agree.
 // - Any other deltas that share a revision are called rivals. They may belong to diverged histories, which can be detected only with the
-//   decryption key (diverged-deltas.ts). So a rival is never replaced, and rivals are kept and copied together.
+//   decryption key (split-histories.ts). So a rival is never replaced, and rivals are kept and copied together.
 //
 // Modification times in the store are ignored, because they change when a tool moves the objects.
 import { DeltaCoverage } from './coverage.ts';
@@ -15,11 +15,15 @@ export type Overlap = readonly [DeltaEntry, DeltaEntry];
 /** Returns the pairs of overlapping deltas to compare in a revision range. If every pair matches, all the deltas are consistent. */
 export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from: number; to: number }): Overlap[] {
   const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
+  const repeated = repeatedDeltas(sorted);
+  return pairsOf(sorted.filter((delta) => !repeated.has(delta) && delta.last >= from && delta.first <= to));
+}
+
+/** Maps each merged delta whose inputs all exist to its last input. It has the same changes as they do, so it need not be compared. */
+export function repeatedDeltas(sorted: readonly DeltaEntry[]): Map<DeltaEntry, DeltaEntry> {
   const { merged, others } = splitMerged(sorted);
   const inputs = new DeltaCoverage(others);
-  // A merged delta has the same changes as the deltas that it was made from. While all of those exist, it need not be compared.
-  const compared = sorted.filter((delta) => !merged.has(delta) || inputs.reachFrom(delta.first - 1) < delta.last);
-  return pairsOf(compared.filter(({ first, last }) => last >= from && first <= to));
+  return new Map([...merged].filter(([{ first, last }]) => inputs.reachFrom(first - 1) >= last));
 }
 
 /** Returns the pairs of rival deltas in one timeline. The deltas must be sorted as in an inventory. */

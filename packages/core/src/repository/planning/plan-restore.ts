@@ -24,7 +24,10 @@ export type RestoreTarget =
   | { kind: 'latest'; timeline?: number }
   | { kind: 'revision'; revision: number; timeline?: number }
   | { kind: 'time'; timeMs: number; timeline?: number }
-  /** One specific full snapshot, given by its object key or file name. The name or id of a pin selects that backup. */
+  /**
+   * One specific full snapshot, given by its object key or file name. The name or id of a pin selects that backup. `planRestoreFrom` also
+   * accepts the name of a state in one of several diverged histories (see `stateName`).
+   */
   | { kind: 'snapshot'; key: string };
 
 export interface RestorePlan {
@@ -46,6 +49,21 @@ export interface RestorePlan {
   warnings: Warning[];
   /** A time by which the cluster had certainly reached `revision`: the earliest one recorded for it or a later revision, if any. */
   latestObservedMs?: number;
+  /** Set if the timeline has diverged histories. */
+  history?: {
+    /** The key of an object that only the plan's history has. */
+    id: string;
+    /** The keys of the objects of the other histories. They must never replace the plan's objects. */
+    excluded: ReadonlySet<string>;
+    /** The name that selects this state as a snapshot. It is set if the revision and the timeline alone are ambiguous. */
+    stateName?: string;
+  };
+}
+
+/** Returns the target that selects the state of a plan again, even after newer backups have arrived. */
+export function targetOfPlan({ revision, timeline, history }: RestorePlan): RestoreTarget {
+  const key = history?.stateName;
+  return key === undefined ? { kind: 'revision', revision, timeline } : { kind: 'snapshot', key };
 }
 
 export interface PlanOptions {

@@ -6,7 +6,7 @@ import { LocalStore } from '../../storage/local/local-store.ts';
 import type { FullManifest } from '../full-manifest.ts';
 import { readInventory } from '../read-inventory.ts';
 import { minute, putDelta, putFull } from '../testing/repository-samples.ts';
-import { planRestoreFrom } from './resolve-time.ts';
+import { planRestoreFrom } from '../histories/plan-one-history.ts';
 
 /** A revision, the second of its timestamp, and how it was captured. Version 0.11 recorded nothing about that. */
 type Stamp = [number, number, Capture?];

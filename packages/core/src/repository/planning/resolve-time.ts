@@ -5,7 +5,6 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { requireIdentity } from '../can-open-newest.ts';
 import { openStoredDelta } from '../delta-source.ts';
-import { requireOneHistory } from './diverged-deltas.ts';
 import { reachedMsOf } from '../full-times.ts';
 import type { DeltaEntry, Inventory, TimelineInventory } from '../inventory.ts';
 import {
@@ -63,19 +62,8 @@ export async function resolveTime(
   return locked.length === 0 ? resolved : { ...resolved, undecryptedDeltas: locked };
 }
 
-/** Works like `planRestore`, but resolves a time as precisely as the deltas allow, and refuses deltas that contradict each other. */
-export async function planRestoreFrom(
-  store: ObjectStore,
-  inventory: Inventory,
-  target: RestoreTarget,
-  options: Omit<ResolveTimeOptions, 'timeline'> = {},
-): Promise<RestorePlan> {
-  const plan = await planWithTimes(store, inventory, target, options);
-  await requireOneHistory(store, inventory, plan, options);
-  return plan;
-}
-
-async function planWithTimes(
+/** Works like `planRestore`, but resolves a time as precisely as the deltas allow. It does not look for diverged histories. */
+export async function planWithTimes(
   store: ObjectStore,
   inventory: Inventory,
   target: RestoreTarget,
@@ -119,10 +107,11 @@ async function lacksIdentity(
  */
 export async function withTimeOfObjects(
   store: ObjectStore,
-  inventory: Inventory,
+  listed: Inventory,
   planned: RestorePlan,
   options: Pick<ResolveTimeOptions, 'identities' | 'signal'>,
 ): Promise<RestorePlan> {
+  const inventory = without(listed, planned.history?.excluded ?? new Set());
   const { latestObservedMs: _, ...plan } = planned;
   const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline)!;
   const latestObservedMs = timeFromListing(timeline, plan);

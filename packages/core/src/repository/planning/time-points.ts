@@ -1,7 +1,7 @@
 import type { EtcdOpsError } from '../../base/errors.ts';
 import type { CapturedTime } from '../../formats/delta/pause-records.ts';
 import { findCatchUp, type CatchUpSearch } from './catch-up.ts';
-import { holesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
+import { holesOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import { isOfCluster } from '../full-of-cluster.ts';
 import { reachedMsOf } from '../full-times.ts';
 import type { DeltaEntry, TimelineInventory } from '../inventory.ts';
@@ -275,8 +275,11 @@ function timePoints(timeline: TimelineInventory, seen: readonly CapturedTime[]):
   points.sort((left, right) => left.revision - right.revision || left.timeMs - right.timeMs);
   const known: TimePoint[] = [];
   let latest = 0;
+  const raises = raisesOf(timeline);
   for (const point of points) {
     if (known.at(-1)?.revision === point.revision) continue;
+    // After a restore with a revision bump, the previous host may still capture the discarded etcd. Its times must not delay later ones.
+    if (raises.some(({ after, full }) => point.revision <= after && point.timeMs > reachedMsOf(full))) continue;
     latest = Math.max(latest, point.timeMs);
     known.push({ ...point, timeMs: latest });
   }

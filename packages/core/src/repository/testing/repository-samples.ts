@@ -3,6 +3,7 @@ import type { Codec } from '../../formats/codec/codec.ts';
 import { blockOf, sampleRows } from '../../formats/delta/testing/delta-samples.ts';
 import { PauseRecords, type Capture } from '../../formats/delta/pause-records.ts';
 import { DeltaEncoder } from '../../formats/delta/delta-encoder.ts';
+import { RevisionDigest } from '../../formats/rows/row-block.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { encodeManifest, type FullManifest } from '../full-manifest.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../inventory.ts';
@@ -38,7 +39,7 @@ export function sampleManifest(full: SampleFull, stored = Buffer.from('a databas
     timeline,
     revision,
     compactRevision: compact,
-    lastRevisionDigest: compact === revision ? null : createHash('sha256').update(`rows of ${revision}`).digest('hex'),
+    lastRevisionDigest: compact === revision ? null : sampleDigest(revision),
     lastRevisionRows: compact === revision ? 0 : 2,
     clusterId: SAMPLE_CLUSTER_ID,
     memberId: '8e9e05c52164694d',
@@ -53,6 +54,13 @@ export function sampleManifest(full: SampleFull, stored = Buffer.from('a databas
     cause: 'schedule',
     ...full.manifest,
   };
+}
+
+/** The digest of a revision in the sample deltas, so that they agree with the sample snapshots. */
+function sampleDigest(revision: number): string {
+  const [block, digest] = [blockOf(sampleRows(revision, revision)), new RevisionDigest()];
+  for (let row = 0; row < block.firstRowAbove(revision); row++) digest.update(block.key(row), block.value(row));
+  return digest.hex();
 }
 
 export function fullEntry(full: SampleFull): FullEntry {

@@ -7,7 +7,7 @@ import { DAY_MS } from './zones.ts';
 export type MomentWord =
   | { kind: 'live' }
   | { kind: 'latest' }
-  /** The name or id of a pin. Whether the pin exists is checked later, in the repository. */
+  /** The name or id of a pin, or the name of a state in diverged histories. Whether it exists is checked later, in the repository. */
   | { kind: 'snapshot'; key: string }
   | ({ kind: 'time' } & TypedTime)
   | {
@@ -24,6 +24,8 @@ const PIN_NAME = /^\p{L}[\p{L}\p{M}\p{N}._-]*$/u;
 const PIN_NAME_LENGTH_MAX = 63;
 /** Matches the id of a pin: eight hex digits, optionally after a timestamp in milliseconds. */
 const PIN_ID = /^(?:\d{13}-)?[0-9a-f]{8}$/i;
+/** Matches the name of a state in diverged histories, such as `rev55@52-61-1799428151253`. */
+const STATE_NAME = /^rev\d+@[\d-]+$/;
 /** The earliest plausible Unix time. No backup of etcd 3 is older. */
 const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
 
@@ -35,6 +37,7 @@ export function parseMomentWord(typed: string, context: TimeContext): MomentWord
   const word = typed.normalize('NFKC').trim();
   const lower = word.toLowerCase();
   if (lower === 'live' || lower === 'latest') return { kind: lower };
+  if (STATE_NAME.test(word)) return { kind: 'snapshot', key: word };
   const [, digits, timeline] = REVISION.exec(word) ?? [];
   const revision = Number(digits?.replaceAll(',', ''));
   // Without a match, `revision` is NaN.

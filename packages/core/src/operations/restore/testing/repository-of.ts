@@ -99,10 +99,10 @@ export class TestRepository {
   /** Stores complete, contiguous revisions. */
   async addDelta(
     rows: readonly TestRow[],
-    options: { timeline?: number; leases?: LeaseRecord[]; lastObservedMs?: number; codec?: Codec } = {},
+    options: { timeline?: number; leases?: LeaseRecord[]; lastObservedMs?: number; codec?: Codec; epoch?: string } = {},
   ): Promise<string> {
-    const { timeline = 1, codec = 'none', leases = [], lastObservedMs = CREATED_MS + 10_000 } = options;
-    const encoder = new DeltaEncoder({ clusterId: 1n, timeline, epoch: EPOCH, codec });
+    const { timeline = 1, codec = 'none', leases = [], lastObservedMs = CREATED_MS + 10_000, epoch = EPOCH } = options;
+    const encoder = new DeltaEncoder({ clusterId: 1n, timeline, epoch, codec });
     const builder = new RowBlockBuilder();
     for (const { main, sub, tombstone, value } of rows) builder.append(main, sub, tombstone, value);
     encoder.addRows(RowBlock.parse(builder.take()));

@@ -1,10 +1,10 @@
-import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import type { BoltFile } from '../bolt/bolt-file.ts';
 import { compareBytes } from '../../base/compare-bytes.ts';
-import type { LeafView } from '../../formats/bolt/page.ts';
-import { encodeRevisionKey, readMain, REVISION_KEY_BYTES, type Revision } from '../../formats/rows/revision.ts';
-import type { RowBlock } from '../../formats/rows/row-block.ts';
-import { rowMain } from '../../formats/mvcc/row-key.ts';
-import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import type { LeafView } from '../bolt/page.ts';
+import { encodeRevisionKey, readMain, REVISION_KEY_BYTES, type Revision } from '../rows/revision.ts';
+import type { RowBlock } from '../rows/row-block.ts';
+import { rowMain } from './row-key.ts';
+import { ROW_BUCKET } from './store-info.ts';
 
 /** The first row in which a database file differs from the deltas that precede it. */
 export interface RowDifference {
