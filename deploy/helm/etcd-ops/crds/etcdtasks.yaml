@@ -108,7 +108,7 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id. If the backups have diverged histories, give the name of the state that the error shows.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
@@ -227,7 +227,7 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id. If the backups have diverged histories, give the name of the state that the error shows.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
@@ -375,7 +375,7 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id. If the backups have diverged histories, give the name of the state that the error shows.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:
@@ -690,7 +690,7 @@ spec:
                           minLength: 1
                           maxLength: 4096
                         pin:
-                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.
+                          description: Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id. If the backups have diverged histories, give the name of the state that the error shows.
                           type: string
                           maxLength: 63
                           x-kubernetes-validations:

@@ -39,3 +39,14 @@ test('the warnings of a plan name fields, and those without an id stay', () => {
   expect(sentWarningsOn(say, sent)[0]).toContain('With encryption.identity, the requested time');
   expect(sentWarningsOn(say, { warnings: sent.warnings })).toEqual(sent.warnings);
 });
+
+test('the command for a diverged history becomes the field that selects it', () => {
+  const error = EtcdOpsError.relayed('PROOF_FAILED', {
+    message: 'Two histories',
+    remedy: ({ command }) =>
+      `To use its revision 55: ${command('restore', '--snapshot', 'rev55@52-61-1799428151253')}.`,
+  });
+  expect(describeFailure(structuredClone(failureOf(error)), say)).toBe(
+    'PROOF_FAILED: Two histories. To use its revision 55: undelete.from.pin rev55@52-61-1799428151253.',
+  );
+});

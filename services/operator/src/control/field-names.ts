@@ -1,5 +1,5 @@
 import type { Failure } from '@etcd-ops/bus';
-import { ERROR_CODES, type ErrorCode, EtcdOpsError, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, isStateName, PLAIN_SURFACE, type ErrorCode, type Surface } from '@etcd-ops/core';
 
 /** Maps CLI flags to the corresponding fields of the custom resources, for use in messages from the services. */
 const FIELDS: Readonly<Record<string, string>> = {
@@ -60,7 +60,10 @@ const SET_TLS = 'Set etcd.tls with the CA of etcd, and remove http:// from etcd.
  */
 export function resourceSurface(moment?: string): Surface {
   return {
-    command: PLAIN_SURFACE.command,
+    command(...words) {
+      const state = words.find(isStateName);
+      return moment === undefined || state === undefined ? PLAIN_SURFACE.command(...words) : `${moment}.pin ${state}`;
+    },
     option(name, value) {
       if (name === 'allow-older' && moment === 'restore.to') return 'restore.allowOlder: true';
       const field = FIELDS[name] ?? (moment && MOMENT_FIELDS[name] && `${moment}.${MOMENT_FIELDS[name]}`);

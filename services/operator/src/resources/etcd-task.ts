@@ -59,7 +59,7 @@ const momentSchema = z
     pin: pinIdSchema
       .optional()
       .describe(
-        'Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id.',
+        'Selects a pinned revision, which is a revision that is protected from automatic deletion. Give the name of the pin, its id, or the last eight digits of the id. If the backups have diverged histories, give the name of the state that the error shows.',
       ),
     timeline: revisionSchema
       .optional()

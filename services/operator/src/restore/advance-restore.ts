@@ -5,7 +5,7 @@ import { firstFailure, isEtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { describeThrown, timeOf } from '../control/conditions.ts';
 import type { RESTORE_STEPS } from '../resources/etcd-task.ts';
-import { planMoment, storeWaitingChanges } from '../tasks/moments.ts';
+import { chosenState, planMoment, plannedFields, storeWaitingChanges } from '../tasks/moments.ts';
 import { pinOnce } from '../tasks/pin-task.ts';
 import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
@@ -117,8 +117,7 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   if (hasSource(run) && sourceState === undefined) return await planAgain(run, 'The repository in restore.source');
   if (run.task.spec.restore!.keepPassword === true) {
     // Check the etcd passwords again, because the etcd users that the EtcdBackup specifies may have changed since the restore was planned.
-    const { timeline = 1, revision = 1 } = run.status.plan ?? {};
-    const { full } = sourceState ?? (await planMoment(run, { timeline, revision }));
+    const { full } = sourceState ?? (await planMoment(run, plannedFields(run)));
     const { lockout, isRefused } = await checkPasswords(run, full);
     if (isRefused === true) {
       throw new TaskFailure(`${lockout} ${NOT_STOPPED}`);
@@ -178,10 +177,11 @@ async function save(run: TaskRun): Promise<number | undefined> {
   if (spaceReports === undefined) return POLL_MS;
   const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
   // Look up the database sizes again. They cannot be read from the stored plan, because the CRDs of version 0.8 drop those fields.
-  const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, moment));
+  const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, plannedFields(run)));
   if (state === undefined) return await planAgain(run, 'The repository in restore.source');
   await refuseBeforeStop(run, spaceReports, state.database);
-  if (!hasSource(run)) await pin(run, 'restored by', moment);
+  // A pin names only a revision, so it cannot choose between diverged histories.
+  if (!hasSource(run) && chosenState(run) === undefined) await pin(run, 'restored by', moment);
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
 }
 
@@ -230,8 +230,7 @@ async function stop(run: TaskRun): Promise<number> {
 /** Uploads the backlog, and returns a start revision that is above every backed-up revision. */
 async function bumpAboveBackup(run: TaskRun): Promise<number> {
   await storeWaitingChanges(run);
-  const { timeline = 1, revision = 1 } = run.status.plan ?? {};
-  const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
+  const { bumped } = await planMoment(run, { ...plannedFields(run), safeBump: true });
   if (bumped === undefined) {
     throw new TaskFailure(
       'The restorer service did not return the bumped revision at which the restored etcd should start.',

@@ -275,3 +275,16 @@ test('a backup that another cluster keeps out of its repository restores without
     [expect.stringContaining('cannot pin (keep) the current state')],
   ]);
 });
+
+test('the chosen one of two histories reaches the Jobs that fill the volumes', async () => {
+  const cluster = new ModelCluster('Parallel');
+  cluster.hasDiverged = true;
+  cluster.task.spec.restore!.to = { pin: 'rev55@52-61-1799428151253' };
+  for (let round = 0; round < 40 && cluster.task.status?.step !== 'Fill'; round++) {
+    await cluster.reconcile();
+    cluster.advanceOthers();
+  }
+  await cluster.reconcile();
+  expect(cluster.task.status!.step).toBe('Fill');
+  expect(JSON.stringify([...cluster.jobs.values()])).toContain('rev55@52-61-1799428151253');
+});

@@ -16,6 +16,7 @@ import { jobResources } from './job-resources.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { restoredRepository } from './source/restored-repository.ts';
 import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
+import { chosenState } from '../tasks/moments.ts';
 
 type Step = JobSettings['jobStep'];
 
@@ -330,6 +331,7 @@ export class VolumeJobs {
       jobCluster: cluster.name,
       jobTimeline: timeline,
       jobRevision: revision,
+      jobState: chosenState(this.#run),
       jobBumpRevision: (status.raisedRevision ?? revision) - revision,
       // Derive the raft term from the step's start time in the task's status, so that all members get the same term.
       jobRaftTerm: raisedTerm(Date.parse(status.stepStartedAt ?? this.#run.now())),

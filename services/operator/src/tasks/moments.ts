@@ -1,5 +1,12 @@
 import { callApi, flushEvents, planAnswerSchema, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { findPin, isEtcdOpsError, readRetentionRecords, type PinRecord, sentWarningsOn } from '@etcd-ops/core';
+import {
+  findPin,
+  isEtcdOpsError,
+  isStateName,
+  readRetentionRecords,
+  sentWarningsOn,
+  type PinRecord,
+} from '@etcd-ops/core';
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
@@ -8,18 +15,32 @@ const PLAN_TIMEOUT_MS = 65_000;
 const FLUSH_MS_MAX = 20_000;
 const PINS_NAMED_MAX = 10;
 
-type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
+type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'> | 'snapshot'>;
 
 /**
  * Converts a task's point in time into request fields for the restorer service. That service accepts neither time zones nor pins. So a time
  * is converted to UTC, and a pin to its revision and timeline number.
  */
 export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
+  if (pin !== undefined && isStateName(pin)) return { snapshot: pin };
   if (pin !== undefined) {
     const { timeline, revision } = await fetchPin(run, pin);
     return { timeline, revision };
   }
   return { ...(rest as MomentFields), ...(time === undefined ? {} : { time: new Date(time).toISOString() }) };
+}
+
+/** Returns the state that `restore.to.pin` names if it chooses between diverged histories, which the plan's revision cannot do. */
+export function chosenState({ task }: TaskRun): string | undefined {
+  const pin = task.spec.restore?.to?.pin;
+  return pin !== undefined && isStateName(pin) ? pin : undefined;
+}
+
+/** Returns the request fields that select the state of a restore's plan. */
+export function plannedFields(run: TaskRun): MomentFields {
+  const { timeline = 1, revision = 1 } = run.status.plan ?? {};
+  const snapshot = chosenState(run);
+  return snapshot === undefined ? { timeline, revision } : { snapshot };
 }
 
 /** Returns the request field for `restore.allowOlder`, which has no meaning for a point in time that names an exact revision. */

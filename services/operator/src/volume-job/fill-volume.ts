@@ -35,14 +35,18 @@ export async function probeBackups(settings: JobSettings, store: ObjectStore, si
 }
 
 async function planFrom(store: ObjectStore, settings: JobSettings, changes: object, signal: AbortSignal) {
-  const { jobIdentityFile: identityFile, jobTimeline: timeline, jobRevision: revision } = settings;
+  const { jobIdentityFile: identityFile, jobTimeline: timeline, jobRevision: revision, jobState: key } = settings;
   const identities = identityFile === undefined ? undefined : await Identities.fromFiles([identityFile]);
   const inventory = await readInventory(store, settings.jobCluster, { signal });
   const { jobPasswordsFile: file } = settings;
   const passwordHashes =
     file === undefined ? undefined : (JSON.parse(await readFile(file, 'utf8')) as Record<string, string>);
   return await planClusterRestore(
-    { to: { kind: 'revision', timeline, revision }, passwordHashes, ...changes },
+    {
+      to: key === undefined ? { kind: 'revision', timeline, revision } : { kind: 'snapshot', key },
+      passwordHashes,
+      ...changes,
+    },
     { backups: { kind: 'repository', store, inventory, identities }, signal },
   );
 }

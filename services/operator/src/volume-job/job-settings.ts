@@ -39,6 +39,8 @@ export const jobSettings = z.object({
   jobCluster: text,
   jobTimeline: count,
   jobRevision: count,
+  /** The name of the state, if the backups have diverged histories at that revision. */
+  jobState: z.string().optional(),
   jobBumpRevision: count,
   jobRaftTerm: count,
   jobMember: text,

@@ -22,7 +22,7 @@ import { formatSpan } from '@etcd-ops/texts';
 import { storeIdentity } from '../../backups/store-of.ts';
 import { timeOf } from '../../control/conditions.ts';
 import type { Moment, TaskPlan } from '../../resources/etcd-task.ts';
-import { allowOlderField, planWantedState, requirePin } from '../../tasks/moments.ts';
+import { allowOlderField, chosenState, planWantedState, requirePin } from '../../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
 import { readIdentities, restoredRepository } from './restored-repository.ts';
 import { mayRead, openReadOnly, sourceStoreName } from './source-access.ts';
@@ -68,7 +68,10 @@ async function planFromListing(run: TaskRun, listing: SourceListing): Promise<Pl
     );
   }
   const chosen = await planWantedState(run.task.spec.restore!.to, (to) =>
-    planInListing(run, listing, { to: wantedMoment(resolvePin(to, listing)), ...allowOlderField(run) }),
+    planInListing(run, listing, {
+      to: chosenTarget(run) ?? wantedMoment(resolvePin(to, listing)),
+      ...allowOlderField(run),
+    }),
   );
   await using planned = chosen.planned;
   await planned.checkIdentity?.();
@@ -99,7 +102,7 @@ export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | unde
   const listing = await listSource(run);
   if (listing.location !== source?.store) return undefined;
   await using planned = await planInListing(run, listing, {
-    to: { kind: 'revision', timeline, revision },
+    to: chosenTarget(run) ?? { kind: 'revision', timeline, revision },
     safeBump: true,
   });
   if (planned.plan.full.manifest.clusterId !== source.clusterId) return undefined;
@@ -149,6 +152,11 @@ async function planInListing(
     nowMs: context.clock.now(),
     signal,
   });
+}
+
+function chosenTarget(run: TaskRun): WantedRestore['to'] | undefined {
+  const key = chosenState(run);
+  return key === undefined ? undefined : { kind: 'snapshot', key };
 }
 
 function resolvePin(to: Moment, { inventory }: SourceListing): Moment {

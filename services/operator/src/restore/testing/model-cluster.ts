@@ -45,6 +45,8 @@ export class ModelCluster {
   openLoss: Record<string, number | string> | undefined;
   /** Another cluster writes the repository of the backup. */
   isRefused = false;
+  /** Whether two histories have the revision to restore, so that only the name of a state selects it. */
+  hasDiverged = false;
   /** The etcd that the check of the restore finds at an endpoint. Other endpoints lead nowhere. */
   readonly routes = new Map<string, string>();
   /** What the restorers expect of the restore. */
@@ -270,7 +272,10 @@ export class ModelCluster {
   }
 
   #answerOfRestorer(subject: string, request: Record<string, number>): object {
-    const { revision = this.#stored, timeline = 2, safeBump } = request;
+    const { revision = 'snapshot' in request ? REVISION : this.#stored, timeline = 2, safeBump } = request;
+    if (this.hasDiverged && request['revision'] === REVISION) {
+      throw new EtcdOpsError('PROOF_FAILED', { message: 'two histories have that revision' });
+    }
     if (subject.endsWith('.plan') && this.openLoss !== undefined && request['timeline'] === undefined) {
       throw new EtcdOpsError('LOSS_OPEN', { message: 'a timeline must be chosen', facts: this.openLoss });
     }
