@@ -19,13 +19,14 @@ interface Begun {
   keepsAfter?: number;
   capturedBy?: string;
   clusterId?: string;
+  timeline?: number;
   /** The changes of one more revision. */
   last?: Operation[];
 }
 
 /** Returns a repository that was started with one full snapshot, and therefore has its own timeline record. */
 async function begin(folder: string, atMs: number, begun: Begun): Promise<TestRepository> {
-  const { revision, divergesAt = Infinity, keepsAfter = 0, capturedBy, clusterId = '1' } = begun;
+  const { revision, divergesAt = Infinity, keepsAfter = 0, capturedBy, clusterId = '1', timeline = 1 } = begun;
   const puts = Array.from({ length: revision - 1 }, (_, at) => [
     { key: `k${at}`, value: Buffer.from(at + 2 < divergesAt ? 'one' : 'two') },
   ]);
@@ -33,13 +34,14 @@ async function begin(folder: string, atMs: number, begun: Begun): Promise<TestRe
   writeModelStore(`${folder}.db`, rows, { finished: revision, scheduled: revision });
   const repository = new TestRepository(folder);
   await repository.addFull(`${folder}.db`, {
+    timeline,
     createdAtMs: atMs,
     manifest: capturedBy === undefined ? {} : { capturedBy },
   });
-  const start = { timeline: 1, clusterId, startedAtRevision: revision, startedAt: new Date(atMs).toISOString() };
+  const start = { timeline, clusterId, startedAtRevision: revision, startedAt: new Date(atMs).toISOString() };
   await repository.store.put(
-    timelineRecordKey('test', 1),
-    encodeTimelineRecord({ version: 1, kind: 'timeline', cause: 'first', ...start }),
+    timelineRecordKey('test', timeline),
+    encodeTimelineRecord({ version: 1, kind: 'timeline', cause: timeline === 1 ? 'first' : 'fork', ...start }),
   );
   return repository;
 }
@@ -143,4 +145,25 @@ test.for<[string, Begun, RegExp]>([
   }
   const outcome = await orError(() => copyRepository({ source, target, cluster: 'test', dryRun: true }));
   expect(outcome instanceof Error ? outcome.message : 'joined').toMatch(expected);
+});
+
+test.for<[string, { beganAt: number; hasNoRecord?: boolean; wasCopied?: boolean }, RegExp]>([
+  ['after', { beganAt: 2 }, /begun anew at timeline 1, but .* older backups in timeline 2/],
+  ['without its record after', { beganAt: 2, hasNoRecord: true }, /begun anew/],
+  ['before', { beganAt: 0 }, /^joined$/],
+  ['and was copied after', { beganAt: 2, wasCopied: true }, /^joined$/],
+])('a store whose first timeline began %s the second timeline of the other', async ([, scene, expected]) => {
+  for (const isBack of [false, true]) {
+    await using stores = await TwoStores.make();
+    const high = await begin(join(stores.directory, 'high'), minute(1), { revision: 10, timeline: 2 });
+    const low = await begin(join(stores.directory, 'low'), minute(scene.beganAt), { revision: 20 });
+    if (scene.hasNoRecord) await low.store.delete([timelineRecordKey('test', 1)]);
+    if (scene.wasCopied) await high.addFull(join(stores.directory, 'low.db'), { createdAtMs: minute(scene.beganAt) });
+    const [source, target] = isBack ? [high, low] : [low, high];
+    const outcome = await orError(() =>
+      copyRepository({ source: source.store, target: target.store, cluster: 'test' }),
+    );
+    expect(outcome instanceof Error ? outcome.message : 'joined').toMatch(expected);
+    expect((await target.inventory()).timelines).toHaveLength(outcome instanceof Error ? 1 : 2);
+  }
 });

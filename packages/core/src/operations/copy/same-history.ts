@@ -8,7 +8,7 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { firstFailure } from '../../base/first-failure.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
-import type { TimelineInventory } from '../../repository/inventory.ts';
+import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { timelineRecordKey } from '../../repository/keys/object-key.ts';
 import { endOf } from '../../repository/planning/lineage.ts';
 import { decodeTimelineRecord } from '../../repository/repository-records.ts';
@@ -32,8 +32,13 @@ type Mismatch =
   | { kind: 'row'; revision: number }
   | { kind: 'unknown'; cause?: EtcdOpsError };
 
-/** @throws EtcdOpsError STORE_EXISTS if the two stores hold different histories under the same timeline number; STORE_..., CANCELLED. */
+/**
+ * @throws EtcdOpsError STORE_EXISTS if the two stores hold different histories under the same timeline number, or if their timelines would
+ * be out of order together; STORE_..., CANCELLED.
+ */
 export async function requireSameHistory({ source, target }: CopySides, options: HistoryOptions): Promise<void> {
+  requireOrder(source.inventory, target.inventory, { anew: options.source, older: options.target }, options.cluster);
+  requireOrder(target.inventory, source.inventory, { anew: options.target, older: options.source }, options.cluster);
   for (const theirs of target.inventory.timelines) {
     const ours = source.inventory.timelines.find(({ timeline }) => timeline === theirs.timeline);
     const key = timelineRecordKey(options.cluster, theirs.timeline);
@@ -44,6 +49,47 @@ export async function requireSameHistory({ source, target }: CopySides, options:
     const mismatch = await findMismatch(ours, theirs, options);
     if (mismatch !== undefined) throw refusal(mismatch, key, options);
   }
+}
+
+/**
+ * Refuses a repository that was begun anew below the timelines of the other one, as when a daemon has lost both its store and its state
+ * directory. A restore chooses the highest timeline, so the older backups would hide the newer ones.
+ */
+function requireOrder(
+  anew: Inventory,
+  older: Inventory,
+  stores: Record<'anew' | 'older', ObjectStore>,
+  cluster: string,
+): void {
+  const low = anew.timelines.at(-1);
+  if (low === undefined || isShared(low, older)) return;
+  const high = older.timelines.findLast((one) => one.timeline > low.timeline && beganMs(one) < beganMs(low));
+  if (high === undefined) return;
+  const [fresh, old] = [stores.anew.description, stores.older.description];
+  throw new EtcdOpsError('STORE_EXISTS', {
+    message: {
+      en: `The backups of ${cluster} in ${fresh} were begun anew at timeline ${low.timeline}, but ${old} has older backups in timeline ${high.timeline}. In one store, the older backups would hide the newer ones`,
+      zh: `${fresh} 中 ${cluster} 的备份从时间线 ${low.timeline} 重新开始，而 ${old} 的时间线 ${high.timeline} 中有更早的备份。若放在同一个存储中，较早的备份会遮住较新的备份`,
+    },
+    remedy: {
+      en: 'Nothing was copied. Copy into an empty bucket or directory instead. Or stop the daemon, move the new backups aside, and copy the older ones back: docs/operations/copies.md#when-the-first-store-is-lost.',
+      zh: '未复制任何内容。请改为复制到空的 bucket 或目录；或者停止守护进程，把新的备份移开，再把较早的备份复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
+    },
+    facts: { key: timelineRecordKey(cluster, high.timeline) },
+  });
+}
+
+/** Returns whether a timeline was copied to or from the other repository before. */
+function isShared(ours: TimelineInventory, { timelines }: Inventory): boolean {
+  const theirs = timelines.find(({ timeline }) => timeline === ours.timeline);
+  if (theirs === undefined) return false;
+  return sharesBackup(ours, theirs) || (ours.record !== undefined && isDeepStrictEqual(ours.record, theirs.record));
+}
+
+/** Returns when a timeline began. Its first full snapshot may be stored before its record. Without either, the result is NaN. */
+function beganMs({ record, fulls }: TimelineInventory): number {
+  const times = [...fulls.map(({ createdAtMs }) => createdAtMs), ...(record ? [Date.parse(record.startedAt)] : [])];
+  return times.length === 0 ? NaN : Math.min(...times);
 }
 
 /**
