@@ -93,7 +93,7 @@ test('the next standby follows soon if the host of the winner is lost, and remov
   const ofLostHost = { ...store };
   await secondsToWin(electionIn(ofLostHost), 1);
   ofLostHost.put = () => new Promise(() => undefined);
-  expect(await secondsToWin(electionIn(store), 60)).toSatisfy((seconds: number) => seconds >= 15 && seconds < 20);
+  expect(await secondsToWin(electionIn(store), 60)).toSatisfy((seconds: number) => seconds >= 9 && seconds < 14);
   expect(await collect(store.list(''))).toHaveLength(1);
 });
 

@@ -28,14 +28,14 @@ export interface ElectionOptions {
 }
 
 /** If the chosen host crashes before it has the lease, the next one follows after this time. */
-const CANDIDATE_TTL_MS = 15_000;
-const RENEW_MS = 4_000;
+const CANDIDATE_TTL_MS = 9_000;
+const RENEW_MS = 2_000;
 /** How long the chosen daemon may take to acquire a lease that is free, and how long it may wait for one in all. */
 const START_MS_MAX = { free: 45_000, total: 300_000 };
 /** How a candidate waits for those that rank below it to withdraw. */
 const WITHDRAWALS = { everyMs: 200, attemptsMax: 8 };
 /** With the renewals of a chosen host, a key then has at most about 300 versions. */
-const ATTEMPTS_PER_KEY = 100;
+const ATTEMPTS_PER_KEY = 75;
 const STORE_TIMEOUT_MS = 10_000;
 /** A record that is not withdrawn in this time expires by itself. */
 const WITHDRAW_MS_MAX = 2_000;
@@ -125,6 +125,7 @@ export class Election implements AsyncDisposable {
     let freeSinceMs = wonMs;
     const isOver = async (): Promise<boolean> => {
       const signal = this.#timeout();
+      await this.#stand(await writers.openStore(), signal);
       const entries = await writers.list(signal);
       if (writers.active(entries.filter(({ modifiedAtMs }) => modifiedAtMs >= standsSinceMs)) !== undefined) {
         return true;
@@ -134,9 +135,7 @@ export class Election implements AsyncDisposable {
       if (entries.some((entry) => isLiveWriter(entry, storeNowMs) || mayReturn(entry, storeNowMs))) {
         freeSinceMs = monotonicMs(clock);
       }
-      if (monotonicMs(clock) - freeSinceMs >= START_MS_MAX.free) return true;
-      await this.#stand(await writers.openStore(), signal);
-      return false;
+      return monotonicMs(clock) - freeSinceMs >= START_MS_MAX.free;
     };
     const polling = {
       everyMs: RENEW_MS,
