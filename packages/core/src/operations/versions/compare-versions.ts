@@ -1,10 +1,11 @@
+import { z } from 'zod';
 import { collect } from '../../base/collect.ts';
-import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { decodeDocument, DOCUMENT_BYTES_MAX, recordKind } from '../../base/checked-json.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
+import { lazily } from '../../base/lazily.ts';
 import type { ParsedKey } from '../../repository/keys/object-key.ts';
 import { decodeClusterRecord } from '../../repository/repository-records.ts';
 import { decodeHold, decodeMark } from '../../repository/retention-records.ts';
-import { decodeWriter } from '../../repository/writers/writer-record.ts';
 import type { StoreVersions } from '../../storage/common/object-store.ts';
 import type { ObjectVersion } from '../../storage/common/object-versions.ts';
 
@@ -51,9 +52,15 @@ export async function isSameObject(
   return true;
 }
 
+/** The records of standbys, candidates and fences are named like those of writers, so only their checksum is tested. */
+const ANY_RECORD = recordKind(
+  'record',
+  lazily(() => z.object({})),
+);
+
 const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown>> = {
   cluster: decodeClusterRecord,
-  writer: decodeWriter,
+  writer: (bytes) => decodeDocument(ANY_RECORD, bytes),
   hold: decodeHold,
   mark: decodeMark,
 };

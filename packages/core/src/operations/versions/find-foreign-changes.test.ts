@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { collect } from '../../base/collect.ts';
+import { ENDED_RECORD } from '../../repository/end-record.ts';
 import { clusterRecordKey, manifestKey } from '../../repository/keys/object-key.ts';
 import { encodeClusterRecord } from '../../repository/repository-records.ts';
 import { encodeMark } from '../../repository/retention-records.ts';
@@ -10,6 +11,8 @@ import {
   SAMPLE_CLUSTER as cluster,
   SAMPLE_CLUSTER_ID,
 } from '../../repository/testing/repository-samples.ts';
+import { KEY_VERSIONS_MAX } from '../../repository/rewritten-record.ts';
+import { renewStandby } from '../../repository/writers/standbys.ts';
 import { MemoryVersions } from '../../storage/testing/memory-versions.ts';
 import { applyCollection } from '../retention/apply-collection.ts';
 import { planCollection } from '../retention/collect.ts';
@@ -63,6 +66,25 @@ describe.each(['marker', 'time', 'unrecorded'] as const)('with deletions recorde
     await store.put('prod/notes.txt', Buffer.from('not ours'));
     await store.delete(['prod/notes.txt']);
     expect(await inspect()).toMatchObject({ changes: [], hadBackups: true });
+  });
+
+  test('the records of standbys may be renewed and may move, but not be spoiled', async () => {
+    const { store, inspect, keys } = await repository(deletions);
+    const standby = { version: 1, kind: 'standby', host: 'cp2', member: '2', ttlMs: 600_000 } as const;
+    for (const [generation, versions] of [
+      [0, 0],
+      [0, 1],
+      [0, KEY_VERSIONS_MAX],
+      [1, 1],
+    ] as const) {
+      await renewStandby(store, cluster, { ...standby, position: { generation, versions } }, AbortSignal.any([]));
+    }
+    expect((await inspect()).changes).toEqual([]);
+    const key = (await keys()).find((one) => one.includes('/writer/'))!;
+    await store.put(key, ENDED_RECORD);
+    expect((await inspect()).changes).toEqual([]);
+    await store.put(key, Buffer.from('encrypted for a ransom'));
+    expect((await inspect()).changes).toMatchObject([{ key, kind: 'replaced' }]);
   });
 
   test('a repository that is deleted after a collection was last whole just before', async () => {

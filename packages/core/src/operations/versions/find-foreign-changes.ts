@@ -124,6 +124,8 @@ interface Evidence {
 async function judgeHistory(history: History, evidence: Evidence): Promise<ForeignChange | undefined> {
   const { key, parsed, versions } = history;
   if (ENDED_IN_PLACE.has(parsed.kind) && isEndedRecord(versions.at(-1)!)) return undefined;
+  // Each move of a lease leaves a deleted key, and reading all of those would make the check slower every day.
+  if (parsed.kind === 'writer' && isDeleted(versions)) return undefined;
   // A record that etcd-ops rewrites counts as replaced only if it has become unreadable. Any other object counts if its content changed.
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? findCorruptionTime : findOverwriteTime)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
