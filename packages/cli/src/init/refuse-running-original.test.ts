@@ -33,6 +33,8 @@ test.for<[string, Scene, string]>([
   ['a lost host and a stopped standby', { age: 100, standby: { canCapture: false } }, 'accepted after 80 s'],
   ['a lost host and an expired standby', { age: 100, standby: { ttlMs: 0 } }, 'accepted after 80 s'],
   ['a lost host that had --standby', { age: 100, standby: { host: 'production' } }, 'accepted after 80 s'],
+  ['a lost host and a newcomer', { next: { writer: '2'.repeat(16), state: 'claims' } }, 'accepted after 180 s'],
+  ['a daemon that is stopped meanwhile', { next: STOPPED }, 'accepted after 160 s'],
   ['an expired lease', { age: 181 }, 'accepted after 0 s'],
   ['a daemon that has just stopped', { last: STOPPED, age: 20, standby: {} }, 'accepted after 100 s'],
   ['a daemon that stopped earlier', { last: STOPPED, age: 121 }, 'accepted after 0 s'],
@@ -57,6 +59,8 @@ test.for<[string, Scene, string]>([
     elapsedMs += ms;
     if (scene.next !== undefined && elapsedMs === 40_000) await renew(scene.next, new Date(now()));
   };
+  // The record of a former daemon stays in the repository.
+  await renew({ writer: '0'.repeat(16), host: 'former' }, new Date(startMs - 3_600_000));
   await renew({ seenAt: SEEN_AT, ...scene.last }, new Date(startMs - (scene.age ?? 0) * 1_000));
   if (scene.standby !== undefined) {
     const standby = { version: 1, kind: 'standby', host: 'second', member: '1', ttlMs: 600_000 } as const;
