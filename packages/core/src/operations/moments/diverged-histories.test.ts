@@ -213,6 +213,15 @@ test('without overlaps, the newest state costs one read of a delta', async () =>
   ]);
 });
 
+test('a merged delta that reaches beyond the revision is not compared with its inputs', async () => {
+  const repository = await repositoryOf('old 7-9, old 10-12');
+  const merged = await repository.addDelta(rowsOf('old', 4, 12), { lastObservedMs: timeAt(3) });
+  const inventory = await repository.inventory();
+  const get = vi.spyOn(repository.store, 'get');
+  await planRestoreFrom(repository.store, inventory, at(6));
+  expect(get.mock.calls.map(([key]) => key)).not.toContain(merged);
+});
+
 test('a merged delta belongs to the history of its inputs', async () => {
   const repository = await repositoryOf('old 7-7, new 7-9, new 10-12');
   await repository.addDelta(rowsOf('new', 4, 12), { lastObservedMs: timeAt(4) });

@@ -1,6 +1,6 @@
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../inventory.ts';
 import { lowestRevision } from '../planning/coverage.ts';
-import { findRivals } from '../planning/overlaps.ts';
+import { findRivals, repeatedDeltas } from '../planning/overlaps.ts';
 import { isLowerButLater, isRestoredBetween } from './backup-signs.ts';
 
 /**
@@ -8,10 +8,13 @@ import { isLowerButLater, isRestoredBetween } from './backup-signs.ts';
  * comparing them reads one delta for the base, and one for the next full snapshot.
  */
 export function backupsAround(
-  { fulls, deltas }: Pick<TimelineInventory, 'fulls' | 'deltas'>,
+  { fulls, deltas: listed }: Pick<TimelineInventory, 'fulls' | 'deltas'>,
   base: FullEntry,
   to: number,
 ): Pick<TimelineInventory, 'fulls' | 'deltas'> {
+  // Only the whole timeline shows that the inputs of a merged delta exist.
+  const repeated = repeatedDeltas(listed);
+  const deltas = listed.filter((delta) => !repeated.has(delta));
   const next = fulls.find(({ revision }) => revision > to);
   const chosenFulls = new Set(fulls.filter(({ revision }) => base.revision <= revision && revision <= to)).add(base);
   for (const [index, full] of fulls.entries()) {
@@ -25,7 +28,7 @@ export function backupsAround(
   // The base may itself be a late upload, which its own writer's deltas confirm. Its rivals then lie between it and the snapshot before.
   const previousRevision = fulls.findLast(({ revision }) => revision < base.revision)?.revision ?? 0;
   const from = Math.min(base.revision, to);
-  const rivals = findRivals(deltas).filter((pair) => pair.every(({ last }) => last >= Math.min(previousRevision, to)));
+  const rivals = findRivals(listed).filter((pair) => pair.every(({ last }) => last >= Math.min(previousRevision, to)));
   const chosenDeltas = new Set(rivals.filter(([, later]) => later.first <= to).flat());
   const revisions = [...chosenFulls].map(({ revision }) => revision);
   // A snapshot that no delta reaches is compared with the last delta before it, unless the restore only builds on that snapshot.

@@ -8,12 +8,13 @@
 // - If it continues none, it begins a new history, which shares the earlier backups.
 //
 // A backup that cannot be read contradicts nothing. Deltas that overlap no other backup are read only where several histories compete.
+import { prefetch } from '../../base/prefetch.ts';
 import { digestOfRevisionIn, firstDifference } from '../../formats/delta/delta-digest.ts';
 import { digestFits, plainDigest } from '../../formats/encryption/sealed-digest.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { DeltaEntry, FullEntry, TimelineInventory } from '../inventory.ts';
-import { readIfPossible, type ReadOptions } from '../planning/diverged-deltas.ts';
-import { repeatedDeltas } from '../planning/overlaps.ts';
+import { bytesToCompare, readIfPossible, type ReadOptions } from '../planning/diverged-deltas.ts';
+import { findOverlaps, repeatedDeltas, type Overlap } from '../planning/overlaps.ts';
 import { isLowerButLater, isRestoredBetween, isFull, lastRevisionOf, timeOf, WATCH_LAG_MS } from './backup-signs.ts';
 import type { Backup } from './backup-signs.ts';
 import type { Verdict } from './compare-full.ts';
@@ -68,6 +69,7 @@ export async function splitHistories(
   const splitter = new Splitter(store, options);
   const repeated = repeatedDeltas(deltas);
   const compared = deltas.filter((delta) => !repeated.has(delta));
+  await splitter.compareAhead(findOverlaps(compared, { from: 0, to: Infinity }));
   let nextFull = 0;
   for (const [first, sameStart] of Map.groupBy(compared, (delta) => delta.first)) {
     while ((fulls[nextFull]?.revision ?? Infinity) < first) await splitter.placeFull(fulls[nextFull++]!);
@@ -86,11 +88,25 @@ class Splitter {
   readonly histories = [new History()];
   readonly #store: ObjectStore;
   readonly #options: SplitOptions;
+  /** The results of `compareAhead`, by the keys of both deltas. */
+  readonly #verdicts = new Map<string, Verdict>();
   readonly #epochs = new Map<DeltaEntry, string | undefined>();
 
   constructor(store: ObjectStore, options: SplitOptions) {
     this.#store = store;
     this.#options = options;
+  }
+
+  /** Compares pairs of deltas in parallel. These are all the pairs that placing them needs, as long as there is one history. */
+  async compareAhead(overlaps: readonly Overlap[]): Promise<void> {
+    const compare = async ([one, other]: Overlap) =>
+      [one.key + other.key, await this.#compareDeltas(one, other)] as const;
+    for await (const [keys, verdict] of prefetch(overlaps, compare, {
+      bytesOf: bytesToCompare,
+      signal: this.#options.signal,
+    })) {
+      this.#verdicts.set(keys, verdict);
+    }
   }
 
   /** Places deltas that begin at the same revision. Those whose watch is known go first, so that no other delta takes their place. */
@@ -170,6 +186,7 @@ class Splitter {
 
   async #compareDeltas(earlier: DeltaEntry | undefined, delta: DeltaEntry): Promise<Verdict> {
     if (earlier === undefined || earlier.last < delta.first) return undefined;
+    if (this.#verdicts.has(earlier.key + delta.key)) return this.#verdicts.get(earlier.key + delta.key);
     const span = { from: delta.first, to: Math.min(earlier.last, delta.last) };
     const [store, options] = [this.#store, this.#options];
     return await readIfPossible(store, earlier, options, (one) =>

@@ -19,6 +19,11 @@ export type ReadOptions = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
 /** A delta up to this size is fetched with one request. */
 const WHOLE_BYTES_MAX = 1024 * 1024;
 
+/** Returns how much memory the comparison of two deltas holds. */
+export function bytesToCompare(pair: Overlap): number {
+  return pair.reduce((sum, { bytes }) => sum + Math.min(bytes, WHOLE_BYTES_MAX), 0);
+}
+
 /** Compares pairs of overlapping deltas, and returns the lowest revision at which two of them differ. */
 export async function findDivergence(
   store: ObjectStore,
@@ -35,8 +40,7 @@ export async function findDivergence(
     );
     return revision === undefined ? undefined : { keys: [one.key, other.key], revision };
   };
-  const bytesOf = (pair: Overlap): number => pair.reduce((sum, { bytes }) => sum + Math.min(bytes, WHOLE_BYTES_MAX), 0);
-  for await (const found of prefetch(overlaps, compare, { bytesOf, signal: readOptions.signal })) {
+  for await (const found of prefetch(overlaps, compare, { bytesOf: bytesToCompare, signal: readOptions.signal })) {
     if (found !== undefined && found.revision < (lowest?.revision ?? Infinity)) lowest = found;
   }
   return lowest;
