@@ -22,6 +22,8 @@ interface Scene {
   /** How the settings that this machine already has differ from the new ones. */
   earlier?: Record<string, string>;
   replaceCluster?: boolean;
+  /** How long `init` waits, in seconds. The test's clock advances in steps of 30 s. */
+  waits?: number;
 }
 
 const OTHER_ID = { clusterId: 'abc' };
@@ -40,11 +42,30 @@ describe('init for existing backups', skipFor(missingServers()), () => {
     ['an idle etcd', {}, 'passes'],
     ['a busy etcd', { since: ['put'] }, 'passes'],
     ['an idle, compacted etcd', { since: ['compact'], endsInDeletion: true }, 'passes'],
-    ['a compacted etcd whose daemon runs', { ...COMPACTED, writer: {}, reportsAhead: 0 }, 'passes'],
+    ['a compacted etcd whose daemon runs', { ...COMPACTED, writer: {}, reportsAhead: 0, waits: 30 }, 'passes'],
+    ['a compacted etcd whose daemon is lost', { ...COMPACTED, writer: {}, waits: 90 }, 'may not continue'],
+    [
+      'a compacted etcd whose daemon has stopped',
+      { ...COMPACTED, writer: { ...STOPPED, graceMs: 120_000 }, waits: 0 },
+      'may not continue',
+    ],
     ['a compacted etcd without a daemon', COMPACTED, 'can no longer be compared'],
     ['a compacted etcd behind that of the daemon', { ...COMPACTED, writer: {}, reportsAhead: 1 }, 'no longer be'],
     ['a compacted etcd ahead of that of the daemon', { ...COMPACTED, writer: {}, reportsAhead: -1 }, 'no longer be'],
     ['another cluster', { manifest: OTHER_ID }, 'different cluster ID'],
+    ['another cluster beside the original', { manifest: OTHER_ID, writer: OTHER_ID, waits: 0 }, 'does not continue'],
+    [
+      'a new timeline without a backup',
+      { manifest: OTHER_ID, writer: { timeline: 2 }, waits: 180 },
+      'does not continue',
+    ],
+    ['a restored copy beside the original', { manifest: OLDER_LOG, writer: {}, waits: 30 }, 'was restored'],
+    ['a host of a cluster on other machines', { writer: { ...ELSEWHERE, endpoints: ['etcd.invalid:1'] } }, 'passes'],
+    [
+      'a clone that is set up',
+      { manifest: { lastRevisionDigest: '0'.repeat(64) }, earlier: HOST, writer: {}, reportsAhead: 0 },
+      'still runs',
+    ],
     ['other changes', { manifest: { lastRevisionDigest: '0'.repeat(64) } }, 'last backed-up changes'],
     ['a restored copy with the same ID', { manifest: OLDER_LOG }, 'was restored'],
     ['a restored etcd that is being backed up', { manifest: OLDER_LOG, isBackedUpDuringInit: true }, 'passes'],
@@ -104,11 +125,13 @@ describe('init for existing backups', skipFor(missingServers()), () => {
     const draft = new SettingsDraft(scratch.file('config.yaml'), earlierTexts, scratch.path);
     for (const [key, text] of Object.entries(settings)) draft.set(key, text);
     const context = { draft, given: { output: 'json', replaceCluster: scene.replaceCluster }, signal } as InitContext;
-    const clock = { now: () => Date.now() + waitedMs, sleep };
+    const startMs = Date.now();
+    const clock = { now: () => startMs + waitedMs, sleep };
     const outcome = await requireContinuation(context, repository.store, { name: 'test', etcd: seen }, clock).then(
       () => 'passes',
       String,
     );
     expect(outcome).toContain(expected);
+    if (scene.waits !== undefined) expect(waitedMs / 1_000).toBe(scene.waits);
   });
 });
