@@ -92,8 +92,6 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
       nats,
       logger,
       progress: progressLine,
-      // The last backup of a failing cluster is worth having anywhere.
-      requiresRepository: !options.startOver && cluster.snapshots.allowStale !== true,
       signal: cancel.signal,
     });
     const outputOptions = { output, progress: progressLine };

@@ -48,12 +48,6 @@ export const snapshotFlags = {
     en: 'back up the changes since the last backup, take one full snapshot, and exit',
     zh: '只做一次全量备份（并补齐上次备份以来的增量）后退出；无需守护进程',
   }),
-  startOver: boolean({
-    en: 'with --once: begin a new repository in a local directory whose earlier backups are permanently lost',
-    zh: '与 --once 同用：本地目录中先前的备份已无法找回时，在其中新建仓库',
-    notInFile: true,
-    lineOnly: true,
-  }),
   likeDaemon: boolean({
     en: 'add one full snapshot to existing backups, which are found as `status` finds them. The snapshot uses the same compression. It is encrypted to the same public keys, except keys that this machine cannot confirm as yours',
     zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',

@@ -114,9 +114,7 @@ async function takeHere(
   const identities = await identitiesOf(options);
   const context = { cluster, identities, logger, fenceFiles: new FenceFiles(stateDir, cluster) };
   using hostFiles = isBackupCommand ? await HostFilesBackup.open(options, context) : undefined;
-  const requiresRepository = options.startOver !== true && cluster.snapshots.allowStale !== true;
-  const once = { ...progressAndSignal, cluster, stateDir, nats: undefined, logger, requiresRepository };
-  result.summary = (await takeFullHere(once)).summary;
+  result.summary = (await takeFullHere({ ...progressAndSignal, cluster, stateDir, nats: undefined, logger })).summary;
   const key = String(readSummary('full', result.summary).key);
   if (pinning !== undefined) {
     const { id, name, until } = (await createPin(store, { ...pinning, identities, target: { kind: 'snapshot', key } }))

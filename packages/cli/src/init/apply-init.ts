@@ -177,12 +177,10 @@ async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<
   // is replacing.
   const recipients =
     plan.draft.values.get('encryptionRecipients')?.flatMap((one) => ['--encryption-recipients', one]) ?? [];
-  // The plan has announced a new repository, whatever the state directory remembers.
-  const startOver = plan.stored === undefined ? ['--start-over'] : [];
   for (let tries = 1; ; tries++) {
     try {
       return await runOwnCommand(
-        ['snapshot', '--once', ...startOver, ...recipients, '--log-level', 'error', '--progress', 'none'],
+        ['snapshot', '--once', ...recipients, '--log-level', 'error', '--progress', 'none'],
         plan,
         context,
       );

@@ -78,7 +78,7 @@ export const snapshotCommand = defineCommand({
       because: { en: '--once starts no daemon', zh: '--once 不启动守护进程' },
     }),
   }),
-  flagScopes: [CONSOLE_SCOPE, { options: ['progress', 'output', 'startOver'], needs: ['once'] }],
+  flagScopes: [CONSOLE_SCOPE, { options: ['progress', 'output'], needs: ['once'] }],
   inherits: () => ({ ...READ_BACKUPS, ...etcdFlags }),
   // The command takes no argument. These rules guess what an unexpected word means, and suggest the right flag.
   strayWords: [

@@ -216,7 +216,7 @@ export const ERROR_CODES = {
     cause:
       'The directory of a local store has lost all its backups, for example because its disk is no longer mounted.',
     remedy:
-      'Mount the disk again; until then, no backup is saved, and a daemon queues new changes. If the backups are permanently lost, start over by running `etcd-ops snapshot --once --start-over` with your usual flags, or in a fleet with the NATS request `etcdops.snapshot`. If there is an off-site copy, copy it back before you start over: docs/operations/copies.md#when-the-first-store-is-lost.',
+      'Mount the disk again; until then, new changes are queued and are not uploaded. If the backups are permanently lost, start over by running `etcd-ops snapshot --once` with the flags of the daemon, or in a fleet with the NATS request `etcdops.snapshot`. If there is an off-site copy, copy it back before you start over: docs/operations/copies.md#when-the-first-store-is-lost.',
     retriable: true,
   },
 

@@ -34,7 +34,7 @@ import {
   type Inventory,
 } from '@etcd-ops/core';
 import { EtcdCluster, type ResponseHeader } from '@etcd-ops/etcd-client';
-import { etcdAccess, RepositoryPresence, type Logger } from '@etcd-ops/service-kit';
+import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import { POLL_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
 import { isCaptured } from '../run/last-writes.ts';
 import { type Daemon, type NatsAccess, type ServiceSet, startDaemon } from '../run/start-daemon.ts';
@@ -62,8 +62,6 @@ export interface OnceOptions {
   nats: NatsAccess | undefined;
   logger: Logger;
   progress: FullProgress;
-  /** Refuse to begin a new repository in a local directory from which the earlier backups have disappeared. */
-  requiresRepository?: boolean;
   signal: AbortSignal;
 }
 
@@ -72,8 +70,8 @@ export interface OnceOptions {
  * between two runs is lost. If a daemon is using the state directory, the snapshot is requested from that daemon. Otherwise the services
  * start in this process. With `--allow-stale`, the services always start in this process, because a running daemon does not have that
  * option, and its endpoints may point to the failed members.
- * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, REPOSITORY_GONE, NEWEST_NOT_RESTORABLE, or the error
- * with which the snapshot failed.
+ * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, NEWEST_NOT_RESTORABLE, or the error with which the
+ * snapshot failed.
  */
 export async function runOnce(options: OnceOptions, runsLeft = RUNS_MAX): Promise<LastDone> {
   const { cluster, nats, stateDir } = options;
@@ -142,18 +140,9 @@ async function startOrFind(options: OnceOptions, services: ServiceSet): Promise<
   }
 }
 
-function startServices(options: OnceOptions, services: ServiceSet): Promise<Daemon> {
-  const { stateDir, cluster, logger, nats } = options;
-  const beforeServices = (bus: Bus): Promise<void> => requireRepository(bus, options);
+function startServices({ stateDir, cluster, logger, nats }: OnceOptions, services: ServiceSet): Promise<Daemon> {
   const http = { host: '127.0.0.1', port: 0 };
-  return startDaemon({ stateDir, clusters: [cluster], services, restoreRoots: [], logger, http, nats, beforeServices });
-}
-
-/** Writes to the empty mount point of a share succeed, so only the record of the last snapshot in NATS shows that the share is missing. */
-async function requireRepository(bus: Bus, { cluster, requiresRepository }: OnceOptions): Promise<void> {
-  if (requiresRepository !== true || cluster.store.provider !== 'Local') return;
-  await using store = await openStore(cluster.store);
-  await new RepositoryPresence(bus).require(cluster, store);
+  return startDaemon({ stateDir, clusters: [cluster], services, restoreRoots: [], logger, http, nats });
 }
 
 function backupRunning(stateDir: string, { daemonPid }: ConnectionFile): EtcdOpsError {
@@ -170,7 +159,6 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
   const startedMs = performance.now();
   try {
     await assertSameCluster(bus, cluster, options.signal);
-    await requireRepository(bus, options);
     using _ = followProgress(bus, cluster.name, options.progress);
     return await waitForFull(bus, head, { ...options, onFailedAttempt: tellFailedAttempt }, async () => {
       try {

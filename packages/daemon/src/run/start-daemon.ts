@@ -69,8 +69,6 @@ export interface DaemonOptions {
   unsized?: readonly string[];
   /** Which services to start. The default is `all`. */
   services?: ServiceSet;
-  /** Called when NATS is ready, before any service starts. An error ends the start. */
-  beforeServices?: ((bus: Bus) => Promise<void>) | undefined;
   /** Restores requested over NATS write only below these directories. */
   restoreRoots: readonly string[];
   /** Files with age identities that decrypt backups for restores, test restores and merges. */
@@ -149,7 +147,6 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
-  await options.beforeServices?.(bus);
   // If this host is fenced, check now whether it may write again. A one-off backup never repeats this check. A daemon does repeat it, but
   // its first tasks would fail in the meantime.
   const reviewTimeout = responseTimeout(REVIEW_TIMEOUT_MS);

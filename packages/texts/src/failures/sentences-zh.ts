@@ -128,7 +128,7 @@ const TARGET = {
     what: () => '存储中的备份已消失',
     why: '本地存储的目录中已没有任何备份，例如其磁盘不再挂载。',
     remedy:
-      '请重新挂载磁盘，在此之前不会保存备份，守护进程会把新的变更保留在本机。若备份已无法找回，请带上平时的参数执行 `etcd-ops snapshot --once --start-over` 重新开始；多集群部署则发送 NATS 请求 `etcdops.snapshot`。若有异地副本，请先把它复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
+      '请重新挂载磁盘，在此之前新的变更会保留在本机，等待上传。若备份已无法找回，请带上守护进程的参数执行 `etcd-ops snapshot --once` 重新开始；多集群部署则发送 NATS 请求 `etcdops.snapshot`。若有异地副本，请先把它复制回来：docs/zh/operations/copies.md#when-the-first-store-is-lost。',
   },
   CRITICAL_PROBLEM: {
     what: () => '存在严重问题',
