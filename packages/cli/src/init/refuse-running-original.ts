@@ -12,7 +12,7 @@ import type { InitContext } from './init-context.ts';
 import { leaseLeftMs, readLeases, tellWait } from './leases.ts';
 
 const POLL_MS = 1_000;
-/** A standby takes over at its second poll after the lease has expired, which is within 20 s, and then writes its own record. */
+/** A standby takes over at its second poll after the lease has expired, which is within 15 s, and then starts and writes its own record. */
 const FAILOVER_MS = 25_000;
 
 /** An etcd that does not continue the backups in a repository. */
