@@ -22,7 +22,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'packages/core/src/repository/histories',
       'backup-signs backups-around compare-full contested-fulls diverged-timeline plan-one-history split-histories',
     ),
-    tests: ['packages/core/src/operations/moments/diverged-histories.test.ts'],
+    tests: [
+      'packages/core/src/repository/histories/*.test.ts',
+      'packages/core/src/operations/moments/diverged-histories.test.ts',
+    ],
   },
   restorable: {
     files: inFolder(
