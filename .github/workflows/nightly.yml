@@ -45,7 +45,7 @@ jobs:
           - bin/nightly packages
           - bin/nightly benchmarks
           - bin/nightly fuzz
-          - tools/mutate/mutate.sh retention restorable losses budgeting
+          - tools/mutate/mutate.sh retention restorable histories losses budgeting
           - tools/mutate/mutate.sh operator mirror selection
           - tools/mutate/mutate.sh --every 3 rights replay
           - tools/mutate/mutate.sh --every 3 hosts undo
