@@ -323,8 +323,8 @@ test('a daemon that cannot be flushed makes a removal incomplete, and a time aft
 
 test('an off-site copy that follows another store is not cut, and the advice keeps the time', async () => {
   const copy = await laggingCopy();
+  await cp(backups.scratch.file('copy'), backups.scratch.file('other'), { recursive: true });
   const other = new TestRepository(backups.scratch.file('other'));
-  await other.addFull(backups.scratch.file('full-1-2'));
   await replicate({ source: other.store, target: copy.store, cluster: 'test', destination: 'far', host: 'production' });
   const untouched = await keysIn(copy);
   expect((await applyWithOffsite('2026-01-01T22:00:00Z', '--yes', '--include-offsite')).error).toMatchObject({

@@ -7,6 +7,7 @@ import {
   KEY_VERSIONS_MAX,
   listWriters,
   otherWriters,
+  putWriter,
   readFence,
   readInventory,
   readStandbys,
@@ -146,6 +147,20 @@ test('keys that cannot be deleted are emptied, and are deleted once that is allo
   store.mayDelete = true;
   await renew(lease, 2 * KEY_VERSIONS_MAX);
   expect(await keys()).toHaveLength(1);
+});
+
+test('after years, a move deletes only a few earlier keys at a time, and never the current one', async () => {
+  const { store, leaseOf, renew, keys } = createSite();
+  await renew(leaseOf(), 1);
+  const { record } = (await readWriter(store, OWN))!;
+  const at = (generation: number) => ({ ...record, position: { generation, versions: KEY_VERSIONS_MAX } });
+  await store.delete([writerKey(record)]);
+  for (const generation of [4_997, 4_998, 4_999, 5_000])
+    await store.put(writerKey(at(generation)), encodeWriter(at(generation)));
+  await putWriter(store, at(5_000));
+  expect(await keys()).toEqual([writerKey(at(4_999)), writerKey(at(5_001))]);
+  await putWriter(store, at(5_001));
+  expect(await keys()).toEqual([writerKey(at(5_002))]);
 });
 
 test.for([true, false])('a reader follows a record that moves after its listing (deleted: %s)', async (mayDelete) => {

@@ -55,6 +55,7 @@ test('an upload that is on time causes no request', async () => {
   const { store, upload } = await createSite();
   store.requests.length = 0;
   expect(await upload(Date.now(), 15_000)()).toBe('stored');
+  await vi.advanceTimersByTimeAsync(60_000);
   expect(store.requests).toEqual([]);
 });
 
