@@ -216,7 +216,7 @@ test.each<[string, Skip, boolean]>([
   await target.advance([writeOf('copy/a')], CHECKPOINT);
   await target.writeRequests({ version: 1, skips: [skip] });
   const said: string[] = [];
-  const point = { plan: { timeline: 1, revision: 9 }, clusterId: 'cdf8' };
+  const point = { plan: { timeline: 1, revision: 9 }, inventory: { timelines: [] }, clusterId: 'cdf8' };
   const moment = {
     get: () => Promise.resolve(undefined),
     async *range() {
