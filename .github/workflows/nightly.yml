@@ -51,7 +51,7 @@ jobs:
           - tools/mutate/mutate.sh --every 3 hosts undo
           - tools/mutate/mutate.sh --every 3 members directories
           - tools/mutate/mutate.sh --every 3 deleting encrypting ranges
-          - tools/mutate/mutate.sh fencing roles state-directory flushing reserve defragmenting
+          - tools/mutate/mutate.sh fencing histories roles state-directory flushing reserve defragmenting
           - tools/mutate/mutate.sh sparing restored copying
           - tools/mutate/mutate.sh pauses times tenants bumping
     runs-on: ubuntu-24.04
