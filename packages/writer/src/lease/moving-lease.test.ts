@@ -155,8 +155,9 @@ test('after years, a move deletes only a few earlier keys at a time, and never t
   const { record } = (await readWriter(store, OWN))!;
   const at = (generation: number) => ({ ...record, position: { generation, versions: KEY_VERSIONS_MAX } });
   await store.delete([writerKey(record)]);
-  for (const generation of [4_997, 4_998, 4_999, 5_000])
+  for (const generation of [4_997, 4_998, 4_999, 5_000]) {
     await store.put(writerKey(at(generation)), encodeWriter(at(generation)));
+  }
   await putWriter(store, at(5_000));
   expect(await keys()).toEqual([writerKey(at(4_999)), writerKey(at(5_001))]);
   await putWriter(store, at(5_001));
