@@ -425,9 +425,9 @@ export {
   type ClockReading,
   type ClockSkew,
 } from './repository/writers/clock-skew.ts';
-export { isEndedRecord } from './repository/end-record.ts';
+export { discardRecord, isEndedRecord } from './repository/end-record.ts';
 export { KEY_VERSIONS_MAX, type RecordPosition } from './repository/rewritten-record.ts';
-export { candidateKey, putCandidate, readCandidates, withdrawCandidate } from './repository/writers/candidates.ts';
+export { candidateKey, putCandidate, readCandidates } from './repository/writers/candidates.ts';
 export { liftFence, readFence, saveFence, type FenceRecord } from './repository/writers/fence-record.ts';
 export {
   endSuspension,

@@ -30,6 +30,14 @@ export async function endRecord(store: ObjectStore, key: string): Promise<void> 
 }
 
 /**
+ * Deletes a record that is only in the way. If a lock or a missing permission forbids that, the record is overwritten instead.
+ * @throws EtcdOpsError STORE_..., CANCELLED if the record could not be overwritten either.
+ */
+export async function discardRecord(store: ObjectStore, key: string, signal?: AbortSignal): Promise<void> {
+  await store.delete([key]).catch(() => store.put(key, ENDED_RECORD, signal && { signal }));
+}
+
+/**
  * Deletes small records that are no longer needed. A record that is still locked is left for a later run, and does not count as a failure.
  * @throws EtcdOpsError STORE_..., after trying to delete every record.
  */

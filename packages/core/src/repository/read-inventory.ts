@@ -168,8 +168,9 @@ export async function listCluster(
   })) {
     onListed?.(found);
     const parsed = parseObjectKey(found.key);
-    if (isReceivedReceipt(found)) listing.receivedAtMs = Math.max(listing.receivedAtMs ?? 0, found.modifiedAtMs);
-    else if (parsed === undefined) addUnparsed(listing, found.key);
+    if (parsed === undefined && isReceivedReceipt(found)) {
+      listing.receivedAtMs = Math.max(listing.receivedAtMs ?? 0, found.modifiedAtMs);
+    } else if (parsed === undefined) addUnparsed(listing, found.key);
     else if (parsed.kind === 'full') listing.fulls.set(found.key, { ...found, ...parsed });
     else if (parsed.kind === 'manifest') listing.manifests.set(parsed.fullKey, found);
     else if (parsed.kind === 'delta') listing.deltas.push({ ...found, ...parsed });

@@ -6,7 +6,7 @@ import { collect } from '../base/collect.ts';
 import { countField } from '../base/document-fields.ts';
 import { isStoreRefusal } from '../base/errors.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
-import { ENDED_RECORD } from './end-record.ts';
+import { discardRecord } from './end-record.ts';
 
 /** Where a record is stored. Version 0.11 and earlier wrote no position, so the count begins at the upgrade. */
 export interface RecordPosition {
@@ -76,8 +76,7 @@ export function currentOf<Found extends Pick<ObjectInfo, 'modifiedAtMs'>>(
 
 async function removeEarlierKeys(store: ObjectStore, { keyOf, signal }: RewrittenRecord, last: number): Promise<void> {
   const lastKey = keyOf(last);
-  // A lock or a missing permission may forbid the deletion, but still allow the record to be overwritten.
-  await store.delete([lastKey]).catch(() => store.put(lastKey, ENDED_RECORD, signal && { signal }));
+  await discardRecord(store, lastKey, signal);
   if (last === 0) return;
   const listed = await collect(store.list(lastKey.slice(0, lastKey.lastIndexOf('/') + 1), signal && { signal }));
   const existing = new Set(listed.map(({ key }) => key));

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import {
   candidateKey,
+  discardRecord,
   isLiveWriter,
   mayReturn,
   monotonicMs,
@@ -10,7 +11,6 @@ import {
   readCandidates,
   readUntil,
   responseTimeout,
-  withdrawCandidate,
   withTimeout,
   type Clock,
   type ObjectStore,
@@ -121,8 +121,7 @@ export class Election implements AsyncDisposable {
   /** Renews the winner's record until a daemon has acquired the lease, or until this host has had enough time to do so. */
   async #keepUntilActive(standsSinceMs: number): Promise<void> {
     const { writers, clock } = this.#options;
-    const wonMs = monotonicMs(clock);
-    let freeSinceMs = wonMs;
+    let freeSinceMs = monotonicMs(clock);
     const isOver = async (): Promise<boolean> => {
       const signal = this.#timeout();
       await this.#stand(await writers.openStore(), signal);
@@ -149,7 +148,7 @@ export class Election implements AsyncDisposable {
   }
 
   async #withdraw(): Promise<void> {
-    const withdrawal = this.#options.writers.openStore().then((store) => withdrawCandidate(store, this.#key));
+    const withdrawal = this.#options.writers.openStore().then((store) => discardRecord(store, this.#key));
     // The next attempt uses the same key, so it must not begin before this request has ended.
     await withdrawal.catch(() => undefined);
   }

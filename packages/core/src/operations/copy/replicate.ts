@@ -16,7 +16,7 @@ import {
   type CopyReceipt,
 } from '../../repository/copy-receipt.ts';
 import { endRecord, isEndedRecord } from '../../repository/end-record.ts';
-import { pendingReleases, type PinRelease } from '../../repository/pin-releases.ts';
+import { pendingReleases } from '../../repository/pin-releases.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { CopySides } from './copy-plan.ts';
 import { copyRepository, type CopyOptions, type CopyReport } from './copy-repository.ts';
@@ -35,13 +35,11 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   const { source, target, cluster, destination, host = hostname(), clock = systemClock, signal } = options;
   const startedAt = new Date(clock.now()).toISOString();
   let listed: CopySides | undefined;
-  let releases: PinRelease[] = [];
   const report = await copyRepository({
     ...options,
     onListed: async (sides) => {
       listed = sides;
       await requireOwnReplica(options, sides);
-      releases = pendingReleases(cluster, sides.source.objects.keys()).filter((one) => one.destination === destination);
     },
   });
   const isPartial = options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all';
@@ -50,7 +48,8 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   // Read the receipts again, because another copy from the same source may have finished in the meantime.
   const { sent, received } = await requireOwnReplica(options, listed);
   // Each pin that was removed in the source has left a note there. Remove the pin from the off-site copy, and then delete the note.
-  for (const { pinKey, noteKey } of releases) {
+  const releases = pendingReleases(cluster, listed?.source.objects.keys() ?? []);
+  for (const { pinKey, noteKey } of releases.filter((one) => one.destination === destination)) {
     await ifPermitted(async () => {
       // Before removing a pin from the off-site copy, check that the source still does not have it. A removed pin may have been created
       // again under the same ID, because the pins for a dispute (disputes.ts) have fixed IDs.

@@ -3,7 +3,6 @@ import { encodeDocument, recordKind } from '../../base/checked-json.ts';
 import { countField, textField } from '../../base/document-fields.ts';
 import { lazily } from '../../base/lazily.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { ENDED_RECORD } from '../end-record.ts';
 import { readSideRecords, type StoredRecord } from './read-side-records.ts';
 import { processField, standbyKeyOf } from './writer-record.ts';
 
@@ -34,11 +33,6 @@ export async function putCandidate(
   signal: AbortSignal,
 ): Promise<void> {
   await store.put(key, encodeDocument(KIND, record), { signal });
-}
-
-/** Deletes a candidate's record. If a lock or a missing permission forbids that, the record is overwritten instead. */
-export async function withdrawCandidate(store: ObjectStore, key: string): Promise<void> {
-  await store.delete([key]).catch(() => store.put(key, ENDED_RECORD));
 }
 
 export async function readCandidates(
