@@ -162,10 +162,14 @@ export class ChaosWorld implements AsyncDisposable {
     await eventually(() => this.#bus.connected);
   }
 
-  /** Whether NATS has failed a delta task, perhaps between a delta and its position. Logs keep only their end, so the answer is remembered. */
+  /**
+   * Whether a delta task may have stopped between a delta and its position: an uploader was restarted, or logged such a task. Logs keep
+   * only their end, so the answer is remembered.
+   */
   hasInterruptedDelta(): boolean {
-    const lines = this.servicesOf('uploader').flatMap((uploader) => uploader.log().split('\n'));
-    return (this.#hasInterruptedDelta ||= lines.some(isInterruptedDelta));
+    return (this.#hasInterruptedDelta ||= this.servicesOf('uploader').some(
+      (uploader) => uploader.starts > 1 || uploader.log().split('\n').some(isInterruptedDelta),
+    ));
   }
 
   /** Returns the tasks, events and positions in NATS, for a failure message. */
@@ -263,9 +267,10 @@ export class ChaosWorld implements AsyncDisposable {
   }
 }
 
+/** Returns whether a log line shows a delta task that NATS has failed, or has delivered again, for example after a long pause. */
 function isInterruptedDelta(line: string): boolean {
   // Match only complete lines, because the first and last lines of a log may be truncated.
-  if (!/^\{"level".*"event":"task-failed".*\}$/.test(line)) return false;
-  const { kind, error } = JSON.parse(line) as { kind?: string; error?: { code?: string } };
-  return kind === 'delta' && error?.code?.startsWith('BUS_') === true;
+  if (!/^\{"level".*"event":"task-(?:failed|started)".*\}$/.test(line)) return false;
+  const { kind, attempt, error } = JSON.parse(line) as { kind?: string; attempt: number; error?: { code?: string } };
+  return kind === 'delta' && (attempt > 1 || error?.code?.startsWith('BUS_') === true);
 }
