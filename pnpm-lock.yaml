@@ -220,7 +220,7 @@ pnpmfileChecksum: sha256-pRFluOw6QqgCQ83eAwz/XRFReKMmPQCMaFHWyY8zgx4=
 
 patchedDependencies:
   '@grpc/grpc-js@1.14.7': 5bfb5b10d11a983c779bc179a7109340094880bb811fe710a6f58e03b5ba468d
-  nats@2.29.3: fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b
+  nats@2.29.3: 5e0da57d619f9fc1093647cb77115cdf29c68107a3a640bcbdc475143c1fa7bf
 
 importers:
 
@@ -424,7 +424,7 @@ importers:
         version: link:../undo
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
+        version: 2.29.3(patch_hash=5e0da57d619f9fc1093647cb77115cdf29c68107a3a640bcbdc475143c1fa7bf)
       zod:
         specifier: 'catalog:'
         version: 4.7.2
@@ -506,7 +506,7 @@ importers:
         version: 1.1.2
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
+        version: 2.29.3(patch_hash=5e0da57d619f9fc1093647cb77115cdf29c68107a3a640bcbdc475143c1fa7bf)
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -786,7 +786,7 @@ importers:
         version: 1.1.2
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
+        version: 2.29.3(patch_hash=5e0da57d619f9fc1093647cb77115cdf29c68107a3a640bcbdc475143c1fa7bf)
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -1510,7 +1510,7 @@ importers:
         version: link:../../packages/local-servers
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
+        version: 2.29.3(patch_hash=5e0da57d619f9fc1093647cb77115cdf29c68107a3a640bcbdc475143c1fa7bf)
     devDependencies:
       '@peculiar/asn1-schema':
         specifier: 'catalog:'
@@ -6756,7 +6756,7 @@ snapshots:
   napi-windows-process-start-time@0.1.0:
     optional: true
 
-  nats@2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b):
+  nats@2.29.3(patch_hash=5e0da57d619f9fc1093647cb77115cdf29c68107a3a640bcbdc475143c1fa7bf):
     dependencies:
       nkeys.js: 1.1.0
 

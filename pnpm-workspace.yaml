@@ -95,4 +95,5 @@ patchedDependencies:
   '@grpc/grpc-js@1.14.7': patches/@grpc__grpc-js@1.14.7.patch
   # An attempt to connect that took too long goes on, and becomes a second connection of the client (nats-io/nats.js, issue 64).
   # Its timeouts count the delay of a process that lacks CPU (see `ResponseTimer` in core).
+  # If a server closes the connection after its greeting, the attempt to connect still waits for its timeout.
   nats@2.29.3: patches/nats@2.29.3.patch

@@ -30,3 +30,13 @@ test('a connection attempt that takes too long is aborted', async () => {
   await accepted;
   await eventually(() => open.size === 0);
 });
+
+test('a server that closes the connection after its greeting fails the attempt without a timeout', async () => {
+  await using dying = createServer((socket) => {
+    socket.write('INFO {"server_id":"test","version":"2.10.27","proto":1,"max_payload":1048576}\r\n');
+    socket.once('data', () => socket.destroy());
+  });
+  await once(dying.listen(0, '127.0.0.1'), 'listening');
+  const url = `nats://127.0.0.1:${(dying.address() as AddressInfo).port}`;
+  await expect(connectBus({ url, name: 'test', connectTimeoutMs: 20_000 })).rejects.toThrow('CONNECTION_REFUSED');
+});
