@@ -170,9 +170,23 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
         throw error;
       }
     });
+  } catch (error) {
+    // The daemon's nats-server ends with its services, and gets another port at each start.
+    throw isEtcdOpsError(error, 'BUS_UNREACHABLE') && !bus.connected ? daemonGone(cluster.name, error) : error;
   } finally {
     await bus.close();
   }
+}
+
+function daemonGone(cluster: string, cause: EtcdOpsError): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: {
+      en: `The daemon on this host stopped, restarted or became a standby before it confirmed the full snapshot of ${cluster}`,
+      zh: `本机的守护进程在确认 ${cluster} 的全量备份之前已停止、重启或转为备用守护进程`,
+    },
+    remedy: { en: 'Run the command again.', zh: '请再次运行该命令。' },
+    cause,
+  });
 }
 
 /** Takes the full snapshot with services that run in this process. */
