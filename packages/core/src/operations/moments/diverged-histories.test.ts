@@ -115,6 +115,15 @@ describe.for<[string, string, [RestoreTarget, string][]]>([
       [LATEST, 'new 9 or old 12?'],
     ],
   ],
+  ['a compacted late snapshot beyond the successor', 'old 12 compacted, new 7-9', [[LATEST, 'new 9 or old 12?']]],
+  [
+    'two late chains beyond the successor',
+    'old 7-9, old 9, old 10-12, old 12, new 7-8',
+    [
+      [at(12), 'new 8 or old 12?'],
+      [LATEST, 'new 8 or old 12?'],
+    ],
+  ],
   ['a late chain beyond the successor', 'old 7-12, old 12, new 7-9', [[LATEST, 'new 9 or old 12?']]],
   [
     'a late chain beyond a later sound snapshot',

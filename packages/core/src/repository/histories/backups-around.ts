@@ -25,10 +25,15 @@ export function backupsAround(
     if (previous !== undefined && isRestoredBetween(previous, full)) chosenFulls.add(previous).add(full);
     else if (full.revision === next?.revision) chosenFulls.add(full);
   }
-  // The base may itself be a late upload, which its own writer's deltas confirm. Its rivals then lie between it and the snapshot before.
+  // The base may itself be a late upload, which its own writer's deltas confirm. Its rivals then lie between it and the snapshot before,
+  // or were captured after it.
   const previousRevision = fulls.findLast(({ revision }) => revision < base.revision)?.revision ?? 0;
   const from = Math.min(base.revision, to);
-  const rivals = findRivals(listed).filter((pair) => pair.every(({ last }) => last >= Math.min(previousRevision, to)));
+  const rivals = findRivals(listed).filter(
+    (pair) =>
+      pair.every(({ last }) => last >= Math.min(previousRevision, to)) ||
+      pair.some((delta) => isLowerButLater(delta, base)),
+  );
   const chosenDeltas = new Set(rivals.filter(([, later]) => later.first <= to).flat());
   const revisions = [...chosenFulls].map(({ revision }) => revision);
   // A snapshot that no delta reaches is compared with the last delta before it, unless the restore only builds on that snapshot.

@@ -30,6 +30,18 @@ test.for<[string, SampleFull[], SampleDeltaName[], number[]]>([
     'a later delta of lower revisions',
     [full(10), full(20)],
     [delta(2, 4), { ...delta(5, 8), lastObservedMs: minute(25) }],
+    [10, 20],
+  ],
+  [
+    'a later delta before the newest snapshot',
+    [full(10), full(20)],
+    [{ ...delta(5, 8), lastObservedMs: minute(15) }],
+    [],
+  ],
+  [
+    'a later delta between the snapshots',
+    [full(10), full(20)],
+    [{ ...delta(11, 15), lastObservedMs: minute(25) }],
     [20],
   ],
   ['a former writer', [full(10, { capturedBy: FORMER }), full(20, { capturedBy: FORMER })], [], [20]],

@@ -13,6 +13,9 @@ export function contestedFulls(
 ): Set<FullEntry> {
   const rivals = findRivals(deltas);
   const lastWriter = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1);
+  // These deltas may be all that the successor has written so far.
+  const newest = fulls.at(-1);
+  const behind = deltas.filter((delta) => newest !== undefined && isLowerButLater(delta, newest));
   return new Set(
     fulls.filter((full, index) => {
       const [previous, next] = [fulls[index - 1], fulls[index + 1]];
@@ -29,7 +32,8 @@ export function contestedFulls(
         isContinuedByOther ||
         rivalsAt(rivals, full.revision).length > 0 ||
         (previous !== undefined && isLowerButLater(previous, full)) ||
-        (next === undefined && (isOfFormerWriter || deltas.some((delta) => isLowerButLater(delta, full))))
+        behind.some((delta) => isLowerButLater(delta, full)) ||
+        (next === undefined && isOfFormerWriter)
       );
     }),
   );

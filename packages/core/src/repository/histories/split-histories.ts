@@ -220,12 +220,13 @@ class Splitter {
       const [one, other] = [plainDigest(recorded), plainDigest(previous.manifest.lastRevisionDigest)];
       if (one !== null && other !== null) return one === other ? 'same' : revision;
     }
-    // A snapshot shares no revision with a history that ends before its compact revision, as after a revision bump.
+    // Even a compacted snapshot has the last change of each key, which may contradict such a delta.
+    if (delta !== undefined && isLowerButLater(delta, full)) return 'suspect';
+    // Otherwise a snapshot shares no revision with a history that ends before its compact revision, as after a revision bump.
     if (history.lastRevision < Math.max(manifest.compactRevision, 1)) return undefined;
     const isSuspect =
       this.histories.length > 1 ||
-      (previous !== undefined && isRestoredBetween(previous, full)) ||
-      [delta, previous].some((backup) => backup !== undefined && isLowerButLater(backup, full));
+      (previous !== undefined && (isRestoredBetween(previous, full) || isLowerButLater(previous, full)));
     return isSuspect ? 'suspect' : undefined;
   }
 
