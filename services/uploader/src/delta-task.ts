@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import {
+  clusterKey,
   isAlarming,
+  owners,
   readEvents,
   streamFacts,
   TaskOutcome,
@@ -31,7 +33,7 @@ export interface DeltaTaskOptions {
   metrics: UploaderMetrics;
   clock: Clock;
   review?: DeletionReview;
-  /** Stops a delta that is not uploaded within `lateAfterMs` of its first change, if another writer has taken over. */
+  /** Stops a late delta if another writer has taken over. At the latest, a delta is late `lateAfterMs` after its first change. */
   guard?: { uploads: UploadGuard; lateAfterMs: number };
   signal: AbortSignal;
 }
@@ -45,6 +47,8 @@ const PASSES_MAX = 20;
  * the events that arrived while it waited, because no other delta task could be queued for its cluster in that time.
  */
 const LATE_MS = 5_000;
+/** How long the watcher's report that it captures changes shows that no other writer has taken over. */
+const CAPTURE_VALID_MS = 10_000;
 
 /** Returns a delta task for an immediate upload that does not go through the task queue. */
 export function flushTask(cluster: string, cutSequence: number, clock: Clock): DeltaTask {
@@ -187,12 +191,19 @@ async function uploadOnePass(
 }
 
 async function uploadStep(step: CutStep, cluster: string, options: DeltaTaskOptions): Promise<DurableStep> {
-  const { guard, signal } = options;
+  const { bus, guard, signal } = options;
   // A start writes to the store only if it begins a timeline.
   const addsHistory = step.kind === 'delta' || (step.kind === 'start' && beginsTimeline(step.start));
   if (guard === undefined || !addsHistory) return await makeDurable(step, cluster, options);
   const sinceMs = step.kind === 'delta' ? step.delta.facts.firstObservedMs : step.start.observedMs;
-  return await guard.uploads.run({ sinceMs, lateAfterMs: guard.lateAfterMs }, (takenOver) =>
+  // A delta period may be longer than a failover. The watcher stops when it loses the lease, and reports nothing while its host is frozen.
+  const owner = await owners(bus)
+    .get(clusterKey(cluster))
+    .catch(() => undefined);
+  const capture = owner?.value.capture;
+  const capturesUntilMs = capture?.watching === true ? Date.parse(capture.at) + CAPTURE_VALID_MS : 0;
+  const lateAfterMs = Math.min(guard.lateAfterMs, capturesUntilMs - sinceMs);
+  return await guard.uploads.run({ sinceMs, lateAfterMs }, (takenOver) =>
     makeDurable(step, cluster, { ...options, signal: AbortSignal.any([signal, takenOver]) }),
   );
 }

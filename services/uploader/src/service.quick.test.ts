@@ -5,6 +5,7 @@ import {
   fleetId,
   lastDone,
   lastDoneKey,
+  owners,
   positionKey,
   positions,
   streamFacts,
@@ -27,6 +28,7 @@ import { rmSync } from 'node:fs';
 import { faultyStore } from '@etcd-ops/core/testing';
 import { serveMemberPages } from '@etcd-ops/etcd-client/testing';
 import { addActiveWriter } from '@etcd-ops/service-kit/testing';
+import { UploadGuard } from '@etcd-ops/writer';
 import { describe, expect, it, vi } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
@@ -58,6 +60,27 @@ describe('the uploader', skipFor(missingServers()), () => {
     expect(await fixture.deltas()).toEqual(before);
     await endWriter(store, successor);
     expect((await run(fixture, deltaTask(3))).summary).toMatchObject({ revision: 12 });
+  });
+
+  it('looks for a takeover within a long delta period, unless the watcher has just been capturing', async () => {
+    await using fixture = await UploaderFixture.open(['http://127.0.0.1:1']);
+    const { bus, store, spec } = fixture;
+    const clock = { ...systemClock, now: () => 60_000 };
+    const { signal } = fixture.taskOptions();
+    const guard = { uploads: new UploadGuard({ spec, bus, store, clock, signal }), lateAfterMs: 3_600_000 };
+    const upload = () => runDeltaTask(deltaTask(2), fixture.taskOptions({ guard }));
+    const report = async (watching: boolean, atMs: number): Promise<void> => {
+      const at = new Date(atMs).toISOString();
+      await owners(bus).put(clusterKey(CLUSTER), { version: 1, watcher: 'w', since: at, capture: { at, watching } });
+    };
+    await writeEvents(bus, 1);
+    await addActiveWriter(store, spec, { writer: '2'.repeat(16), clusterId: '7' });
+    for (const prepare of [() => undefined, () => report(false, 59_000), () => report(true, 30_000)]) {
+      await prepare();
+      await expect(upload()).rejects.toMatchObject({ code: 'REPOSITORY_IN_USE' });
+    }
+    await report(true, 59_000);
+    expect((await upload()).summary).toMatchObject({ revision: 11 });
   });
 
   it('proves each full, and stores nothing in a repository that is gone until a person asks for a full', async () => {

@@ -15,7 +15,7 @@ async function createSite() {
   const bus = { disconnects: 0, jsm } as unknown as Bus;
   const clock = { ...systemClock, now: () => Date.now() };
   const [store, own] = [versionedStore(clock.now), await fleetId(bus)];
-  const renew = async (writer: string, state: WriterRecord['state'] = 'writes'): Promise<void> => {
+  const renew = async (writer: string, state: WriterRecord['state'] = 'writes', graceMs?: number): Promise<void> => {
     const now = new Date().toISOString();
     const etcd = { endpoints: [], clusterId: '1', timeline: 1, since: now, seenAt: now };
     const host = writer === own ? 'cp1' : 'cp2';
@@ -27,6 +27,7 @@ async function createSite() {
       host,
       state,
       ttlMs: TTL_MS,
+      ...(graceMs !== undefined && { graceMs }),
       ...etcd,
     });
   };
@@ -87,6 +88,16 @@ test('no late upload begins after a takeover, until this writer has the lease ag
   }
   await renew(own);
   expect(await upload(0, 1)()).toBe('stored');
+});
+
+test('beside another writer, only a daemon that has just released its lease stores its last delta', async () => {
+  const { own, renew, upload } = await createSite();
+  await renew(OTHER);
+  await renew(own, 'ended');
+  expect(await upload(0, 1)()).toMatchObject(TAKEN_OVER);
+  await renew(own, 'ended', 120_000);
+  expect(await upload(0, 4_000)()).toBe('stored');
+  expect(await upload(0, 20_000)()).toMatchObject(TAKEN_OVER);
 });
 
 test.for<[string, (site: Awaited<ReturnType<typeof createSite>>) => unknown]>([

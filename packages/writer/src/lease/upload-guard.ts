@@ -1,5 +1,5 @@
 import { fleetId, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, otherWriters, responseTimeout, type Clock, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, otherWriters, readWriter, responseTimeout, type Clock, type ObjectStore } from '@etcd-ops/core';
 
 export interface UploadGuardOptions {
   spec: Pick<ClusterSpec, 'name'>;
@@ -14,6 +14,8 @@ const CHECK_EVERY_MS = 5_000;
 /** The timer is much shorter than that, because it stands still while the machine is suspended. */
 const TICK_MS = 250;
 const CHECK_TIMEOUT_MS = 10_000;
+/** A daemon that stops releases its lease first. Its last delta has this long, even beside another writer. */
+const LAST_DELTA_MS = 10_000;
 
 /**
  * Stops late uploads once another writer has taken over, because etcd may have been restored since their content was read. A lapsed lease
@@ -64,7 +66,11 @@ export class UploadGuard {
     const signal = AbortSignal.any([this.#options.signal, responseTimeout(CHECK_TIMEOUT_MS)]);
     const own = { cluster: spec.name, writer: await fleetId(bus), signal };
     const [other] = await otherWriters(store, { ...own, nowMs: clock.now() });
-    return other && takenOverError(spec.name, other.record.host);
+    if (other === undefined) return undefined;
+    // Only a lease that was held until the stop ends with a grace period.
+    const stopped = await readWriter(store, own);
+    const isStopping = stopped?.record.graceMs !== undefined && clock.now() - stopped.modifiedAtMs < LAST_DELTA_MS;
+    return isStopping ? undefined : takenOverError(spec.name, other.record.host);
   }
 }
 
