@@ -103,6 +103,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'fence-file/apply-fence-rule fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
       ),
       'packages/core/src/operations/retention/disputes.ts',
+      'packages/daemon/src/once/newest-gap.ts',
       ...inFolder('packages/cli/src/init', 'claim-offsite plan-move requested-changes'),
       ...inFolder('packages/cli/src/init', 'compare-backups require-continuation refuse-running-original leases'),
       ...inFolder('packages/core/src/repository', 'rewritten-record writers/read-writers writers/recorded-cluster'),
@@ -110,6 +111,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     tests: [
       'packages/writer/src/**/*.test.ts',
       'packages/daemon/src/{run,standby}/*.test.ts',
+      'packages/daemon/src/once/newest-gap.test.ts',
       'packages/core/src/operations/retention/disputes.test.ts',
       'packages/core/src/repository/writers/*.test.ts',
       'packages/cli/src/init/{claim-offsite,plan-move.quick,renew-credentials}.test.ts',

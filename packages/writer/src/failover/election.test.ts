@@ -3,7 +3,9 @@ import {
   cancelled,
   collect,
   EtcdOpsError,
+  KEY_VERSIONS_MAX,
   putWriter,
+  readCandidates,
   type Clock,
   type ObjectStore,
   type WriterRecord,
@@ -27,9 +29,9 @@ const clock: Clock = {
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function electionIn(store: ObjectStore): Election {
-  const writers = new WriterPoll(CLUSTER, async () => store, clock);
-  return new Election({ cluster: { name: CLUSTER }, writers, own: '', clock, signal: AbortSignal.any([]) });
+function electionIn(store: ObjectStore, { own = '', aheadMs = 0 } = {}): Election {
+  const writers = new WriterPoll(CLUSTER, async () => store, { ...clock, now: () => now() + aheadMs });
+  return new Election({ cluster: { name: CLUSTER }, writers, own, clock, signal: AbortSignal.any([]) });
 }
 
 /** Stands for election like a standby, until this host wins. Returns after how many seconds that was, or undefined after `seconds`. */
@@ -131,4 +133,36 @@ test('a store that forbids deleting does not keep the record of a loser alive', 
 test('a store that refuses the record does not prevent a takeover', async () => {
   const put = () => Promise.reject(new EtcdOpsError('STORE_DENIED', { message: 'AccessDenied' }));
   expect(await secondsToWin(electionIn({ ...versionedStore(now), put }), 1)).toBe(0);
+});
+
+test('a standby whose clock is ahead still sees the winner', async () => {
+  const store = versionedStore(now);
+  await secondsToWin(electionIn(store), 1);
+  expect(await secondsToWin(electionIn(store, { aheadMs: 50_000 }), 10)).toBeUndefined();
+});
+
+test('the lease of its own earlier daemon neither defeats a host nor ends its turn', async () => {
+  const store = versionedStore(now);
+  await putLease(store);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(await secondsToWin(electionIn(store, { own: '1'.repeat(16) }), 1)).toBe(0);
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(await readCandidates(store, CLUSTER, AbortSignal.any([]))).toHaveLength(1);
+});
+
+test('a winner keeps its turn through a failed request', async () => {
+  const store = versionedStore(now);
+  const ofWinner = { ...store };
+  await secondsToWin(electionIn(ofWinner), 1);
+  ofWinner.put = vi.fn<ObjectStore['put']>(store.put.bind(store)).mockRejectedValueOnce(new Error('A test wants it'));
+  expect(await secondsToWin(electionIn(store), 20)).toBeUndefined();
+});
+
+test('a standby that keeps losing uses few keys, and wears out none', async () => {
+  const store = versionedStore(now);
+  await putLease(store);
+  const election = electionIn(store);
+  for (let attempt = 0; attempt < 300; attempt++) await election.findWinner();
+  expect(store.versionCounts.size).toBeLessThan(10);
+  expect(Math.max(...store.versionCounts.values())).toBeLessThanOrEqual(KEY_VERSIONS_MAX);
 });

@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultyStore } from '../../storage/testing/faulty-store.ts';
@@ -147,10 +147,11 @@ test.for<[string, Begun, RegExp]>([
   expect(outcome instanceof Error ? outcome.message : 'joined').toMatch(expected);
 });
 
-test.for<[string, { beganAt: number; hasNoRecord?: boolean; wasCopied?: boolean }, RegExp]>([
+test.for<[string, { beganAt: number; hasNoRecord?: boolean; wasCopied?: boolean; wentOn?: boolean }, RegExp]>([
   ['after', { beganAt: 2 }, /begun anew at timeline 1, but .* older backups in timeline 2/],
   ['without its record after', { beganAt: 2, hasNoRecord: true }, /begun anew/],
   ['before', { beganAt: 0 }, /^joined$/],
+  ['before, and went on after', { beganAt: 0, wentOn: true }, /^joined$/],
   ['and was copied after', { beganAt: 2, wasCopied: true }, /^joined$/],
 ])('a store whose first timeline began %s the second timeline of the other', async ([, scene, expected]) => {
   for (const isBack of [false, true]) {
@@ -158,6 +159,7 @@ test.for<[string, { beganAt: number; hasNoRecord?: boolean; wasCopied?: boolean 
     const high = await begin(join(stores.directory, 'high'), minute(1), { revision: 10, timeline: 2 });
     const low = await begin(join(stores.directory, 'low'), minute(scene.beganAt), { revision: 20 });
     if (scene.hasNoRecord) await low.store.delete([timelineRecordKey('test', 1)]);
+    if (scene.wentOn) await low.addFull(join(stores.directory, 'low.db'), { createdAtMs: minute(2) });
     if (scene.wasCopied) await high.addFull(join(stores.directory, 'low.db'), { createdAtMs: minute(scene.beganAt) });
     const [source, target] = isBack ? [high, low] : [low, high];
     const outcome = await orError(() =>
@@ -166,4 +168,14 @@ test.for<[string, { beganAt: number; hasNoRecord?: boolean; wasCopied?: boolean 
     expect(outcome instanceof Error ? outcome.message : 'joined').toMatch(expected);
     expect((await target.inventory()).timelines).toHaveLength(outcome instanceof Error ? 1 : 2);
   }
+});
+
+test('a store that was begun anew is refused even if the other has a first timeline with the same rows', async () => {
+  await using stores = await TwoStores.make();
+  const { directory, source, target } = stores;
+  await begin(join(directory, 'target'), minute(0), { revision: 10 });
+  rmSync(join(directory, 'target.db'));
+  await begin(join(directory, 'target'), minute(1), { revision: 10, timeline: 2 });
+  await begin(join(directory, 'source'), minute(2), { revision: 20 });
+  await expect(copyRepository({ source, target, cluster: 'test' })).rejects.toThrow(/begun anew at timeline 1/);
 });
