@@ -530,8 +530,7 @@ export {
   type CutoffCollection,
 } from './operations/retention/plan-cutoff.ts';
 export { hasUnreadableProof, proofsOfFulls, shownProofs, verdictOfFull } from './repository/proofs/proofs-of-fulls.ts';
-export { findDivergence } from './repository/planning/diverged-deltas.ts';
-export { findOverlaps } from './repository/planning/overlaps.ts';
+export { findDivergenceIn } from './repository/planning/diverged-deltas.ts';
 export { planRetention } from './operations/retention/plan-retention.ts';
 export type { RetentionDecision } from './operations/retention/retention-decision.ts';
 export { adoptForRestore, type Adopted, type AdoptScope } from './operations/layouts/adopt-for-restore.ts';

@@ -15,7 +15,7 @@ export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf }
 export { adviseReadable } from './unreadable-file.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { describeFreshness } from './freshness.ts';
-export { isUnknownState, statesOffered } from './states-offered.ts';
+export { isUnknownState, MOMENT_OPTIONS, statesOffered } from './states-offered.ts';
 export { sentWarningsIn, warningTexts, whyStateIsUnknownZh } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
 export { showTimesIn, withShownTimes } from './shown-zone.ts';

@@ -38,3 +38,15 @@ export function statesOffered({
     state(after, { en: 'the state after the pause', zh: '中断之后的状态' }),
   ];
 }
+
+/** The options that select a point in time, by their names in a request. The state of a diverged history replaces all of them. */
+export const MOMENT_OPTIONS: readonly string[] = [
+  'revision',
+  'time',
+  'timeline',
+  'snapshot',
+  'allowOlder',
+  'beforeDelete',
+  'beforeDeletePrefix',
+  'beforeDeleteNamespace',
+];

@@ -2,8 +2,7 @@ import {
   chooseDeltas,
   EtcdOpsError,
   fetchDeltas,
-  findDivergence,
-  findOverlaps,
+  findDivergenceIn,
   openMoment,
   planRestoreFrom,
   targetOfPlan,
@@ -106,8 +105,8 @@ export class RepositorySource {
   async hasDiverged(revision: number, { plan, inventory }: SourcePoint, signal: AbortSignal): Promise<boolean> {
     const { store, identities } = this.#options;
     const { deltas = [] } = inventory.timelines.find((one) => one.timeline === plan.timeline) ?? {};
-    const overlaps = findOverlaps(deltas, { from: revision, to: plan.revision });
-    return (await findDivergence(store, overlaps, { identities, signal })) !== undefined;
+    const span = { from: revision, to: plan.revision };
+    return (await findDivergenceIn(store, deltas, span, { identities, signal })) !== undefined;
   }
 
   /** Returns the deltas from `revision` to `to`, in the timeline of the given state. Returns undefined if some deltas are missing. */

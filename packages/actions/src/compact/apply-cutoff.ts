@@ -3,8 +3,7 @@ import {
   applyCollection,
   carryHostFiles,
   EtcdOpsError,
-  findDivergence,
-  findOverlaps,
+  findDivergenceIn,
   makeScratch,
   manifestKey,
   mergeDeltas,
@@ -118,11 +117,7 @@ async function requireNoDivergence(
   context: CutoffContext,
 ): Promise<void> {
   const deltas = timelines.find((found) => found.timeline === timeline)?.deltas ?? [];
-  const diverged = await findDivergence(
-    context.store,
-    findOverlaps(deltas, { from: revision, to: revision + 1 }),
-    context,
-  );
+  const diverged = await findDivergenceIn(context.store, deltas, { from: revision, to: revision + 1 }, context);
   if (diverged === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {

@@ -1,7 +1,8 @@
 import { EtcdOpsError, PLAIN_SURFACE, type Surface } from '@etcd-ops/core';
-import { shellLine, statesOffered } from '@etcd-ops/texts';
+import { MOMENT_OPTIONS, shellLine, statesOffered } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import type { Call } from '../options/call.ts';
+import { flagName } from '../options/define-command.ts';
 import { flagsOf, readsConfigFile } from '../options/flag-index.ts';
 import { withoutSecrets } from '../options/hide-secrets.ts';
 import { givenFlags, TERMINAL } from '../output/reach-flags.ts';
@@ -44,15 +45,12 @@ export function completeSuggestedCommands(error: EtcdOpsError, call: Call): Etcd
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause, isFinal: !retriable });
 }
 
-/** Matches the flags that select a point in time. The state of a history replaces them. */
-const MOMENT_FLAGS = /^(?:revision|time|timeline|snapshot|allow-older|before-delete(?:-prefix|-namespace)?)$/;
-
 /** Formats the command for a diverged history as the failed command with that history's `--snapshot`, or else as a restore. */
 function repeating(call: Call): Surface {
   // A command with both flags works on one state, and not on a range of revisions.
   const names = flagsOf(call.command).map(({ name }) => name);
   if (!names.includes('snapshot') || !names.includes('allow-older')) return TERMINAL;
-  const others = givenFlags((flag) => !MOMENT_FLAGS.test(flag), call);
+  const others = givenFlags((flag) => !MOMENT_OPTIONS.map(flagName).includes(flag), call);
   const words = call.command.argument?.name === 'moment' ? [] : call.words;
   const start = [call.command.name, ...words, ...others];
   const program =

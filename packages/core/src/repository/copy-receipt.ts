@@ -94,21 +94,23 @@ export async function readReceipt(
   options: ReadOptions = {},
 ): Promise<CopyReceipt | undefined> {
   const { listed, signal } = options;
-  let triedKey: string | undefined;
-  // The receipt may move between a listing and the read, so a failed read is followed by a new listing.
-  for (const listing of [listed, undefined]) {
-    const key = await findReceiptKey(store, name, { listed: listing, signal });
-    if (key === undefined && listing === undefined) break;
-    if (key === undefined || key === triedKey) continue;
-    triedKey = key;
-    try {
-      return decodeDocument(RECEIPT, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
-    } catch (error) {
-      // A receipt that a later release wrote must not be replaced as if it were damaged.
-      if (!isMissingOrDamaged(error) || error instanceof LaterFormatError) throw error;
-    }
+  const key = await findReceiptKey(store, name, options);
+  if (key === undefined && listed === undefined) return undefined;
+  const receipt = key === undefined ? undefined : await readReceiptAt(store, key, signal);
+  if (receipt !== undefined) return receipt;
+  // The receipt may have been written or moved since the listing.
+  const currentKey = await findReceiptKey(store, name, { signal });
+  return currentKey === undefined || currentKey === key ? undefined : await readReceiptAt(store, currentKey, signal);
+}
+
+async function readReceiptAt(store: ObjectStore, key: string, signal?: AbortSignal): Promise<CopyReceipt | undefined> {
+  try {
+    return decodeDocument(RECEIPT, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
+  } catch (error) {
+    // A receipt that a later release wrote must not be replaced as if it were damaged.
+    if (!isMissingOrDamaged(error) || error instanceof LaterFormatError) throw error;
+    return undefined;
   }
-  return undefined;
 }
 
 /** Returns the receipt of the last completed copy, or undefined if this repository is not a copy of another store's repository. */

@@ -2,15 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { apiSubject, jobRequestSchema, parseRequestText, requestCommand, statusOf } from '@etcd-ops/bus';
 import type { AnsweredRequest, Correction, Refusal } from '@etcd-ops/bus';
 import { monotonicMs, withTimeout } from '@etcd-ops/core';
+import { MOMENT_OPTIONS } from '@etcd-ops/texts';
 import { z } from 'zod';
 import { choicesOf } from '../request-errors.ts';
 import { isFields, readLooseFields, type Fields } from './loose-fields.ts';
 import { mendFields, nameMeant, type MendedFields } from './mend-fields.ts';
 import { changed, proposalsFor, type Proposal } from './proposals.ts';
 import { tryProposal, type ReplyHost } from './try-proposal.ts';
-
-/** Matches the fields that select a point in time. */
-const MOMENT_FIELDS = /^(?:revision|timeline|snapshot|allowOlder|beforeDelete(?:Prefix|Namespace)?)$/;
 
 const CLUSTERS_MAX = 20;
 /** These endpoints get no suggested request. Only the console calls them, and a `live` request may contain passwords and values. */
@@ -51,7 +49,7 @@ export async function correctRequest(
   if (choices !== undefined && given !== undefined) {
     // The id is dropped, because the refused restore has used it.
     const { time: _time, id: _id, ...kept } = given;
-    const ofNoMoment = Object.fromEntries(Object.entries(kept).filter(([field]) => !MOMENT_FIELDS.test(field)));
+    const ofNoMoment = Object.fromEntries(Object.entries(kept).filter(([field]) => !MOMENT_OPTIONS.includes(field)));
     return {
       choices: choices.map(({ note, timeline, revision, snapshot }) => {
         const fields = snapshot === undefined ? { ...kept, revision, timeline } : { ...ofNoMoment, snapshot };

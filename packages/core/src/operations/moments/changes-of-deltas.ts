@@ -11,8 +11,7 @@ import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
 import type { KeySelection } from './selected-moment.ts';
 import { sortKeys } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
-import { findDivergence } from '../../repository/planning/diverged-deltas.ts';
-import { findOverlaps } from '../../repository/planning/overlaps.ts';
+import { findDivergenceIn } from '../../repository/planning/diverged-deltas.ts';
 
 export interface ChangesOfDeltasOptions extends DeltaSpan {
   range?: KeyRange | undefined;
@@ -39,7 +38,7 @@ const CREATE_REVISION_TAG = 0x10;
 export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<Iterable<KeyChange> | undefined> {
   const deltas = chooseDeltas(options.deltas, options.from, options.to);
   if (deltas === undefined) return undefined;
-  if (await findDivergence(options.store, findOverlaps(options.deltas, options), options)) return undefined;
+  if (await findDivergenceIn(options.store, options.deltas, options, options)) return undefined;
   const expectedKeys = Math.min(options.to - options.from, KEYS_EXPECTED_MAX);
   const changes = new ChangedKeys(keyMatcher(options.range ?? {}, options.isSelected), expectedKeys);
   await readDeltaRows(

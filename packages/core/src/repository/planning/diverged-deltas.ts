@@ -6,7 +6,7 @@ import type { DeltaReader } from '../../formats/delta/delta-reader.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { openStoredDelta, type OpenDeltaOptions } from '../delta-source.ts';
 import type { DeltaEntry } from '../inventory.ts';
-import type { Overlap } from './overlaps.ts';
+import { findOverlaps, type Overlap } from './overlaps.ts';
 
 /** Two backups that should belong to the same history, but contain different changes. They first differ at `revision`. */
 export interface Divergence {
@@ -44,6 +44,16 @@ export async function findDivergence(
     if (found !== undefined && found.revision < (lowest?.revision ?? Infinity)) lowest = found;
   }
   return lowest;
+}
+
+/** Compares the deltas of one timeline that overlap in a range of revisions, and returns the lowest revision at which two differ. */
+export async function findDivergenceIn(
+  store: ObjectStore,
+  deltas: readonly DeltaEntry[],
+  span: { from: number; to: number },
+  readOptions: ReadOptions,
+): Promise<Divergence | undefined> {
+  return await findDivergence(store, findOverlaps(deltas, span), readOptions);
 }
 
 /**
