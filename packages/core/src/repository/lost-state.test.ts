@@ -67,6 +67,17 @@ test('a different cluster id raises an alarm, a restore of the same cluster does
   expect(lostStates(pinned(inventoryOf([imported, full(11, 490, anew, 'b')], []), imported, 2))).toEqual([]);
 });
 
+test('an etcd that was never written to has lost nothing when a restore gives it another cluster id', () => {
+  const lostAfter = (revision: number) => {
+    const empty = full(1, 0);
+    const deltas = revision === 1 ? [] : [{ first: 2, last: revision }];
+    const inventory = inventoryOf([empty, full(9_000, 490, anew, 'b')], deltas);
+    return lostStates(pinned(inventory, empty, 2, revision)).map(({ what }) => what);
+  };
+  expect(lostAfter(1)).toEqual([]);
+  expect(lostAfter(2)).toEqual(['cluster']);
+});
+
 test('a sudden loss of most keys raises an alarm until they are back; a slow decline does not', () => {
   const fulls = [full(10, 500), full(20, 20)];
   expect(lostStates(inventoryOf(fulls, []))).toMatchObject([

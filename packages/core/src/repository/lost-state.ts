@@ -79,6 +79,8 @@ export function lostStates(inventory: Inventory): LostState[] {
     const before = allFulls.find(({ key }) => key === end.full);
     // Only the pins that mark the end of a timeline have `endedBy`.
     if (end.endedBy === undefined || before === undefined || newest.timeline < end.endedBy) return [];
+    // An etcd at revision 1 was never written to, so it had nothing to lose.
+    if (end.revision <= 1) return [];
     const origin = restoreAfter(inventory, end, newest);
     // The cluster was restored to exactly the end of that timeline, or beyond it.
     const isLossless = origin?.isLossless && origin.timeline === end.timeline && origin.revision >= end.revision;
@@ -89,8 +91,7 @@ export function lostStates(inventory: Inventory): LostState[] {
           ? 'cluster'
           : undefined;
     const { timeline, revision } = end;
-    // An etcd at revision 1 was never written to.
-    const isOpen = timeline >= lastWithHistory.timeline && revision > 1;
+    const isOpen = timeline >= lastWithHistory.timeline;
     if (what === undefined && !isOpen) return [];
     // Skip a loss that a restore has repaired. Otherwise it would be reported again together with the next loss, with the advice to restore
     // an outdated state.
