@@ -127,7 +127,7 @@ test(
     await one.disposeAsync();
     await tasks.store(await keys.put('c', 'by two'));
     const dataDir = dir.file('two', 'last');
-    expect(await restore({ dataDir })).toMatchObject({ state: 'done', host: 'two' });
+    expect(await restore({ dataDir, bump: false })).toMatchObject({ state: 'done', host: 'two' });
     await using restored = await startEtcd({ dataDir });
     expect(await new Keys(restored).moment()).toEqual(await keys.moment());
   },
