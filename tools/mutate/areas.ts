@@ -289,7 +289,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'services/mirror/src',
         'revision-writer plan-transaction applied-changes source-revision watched-revisions',
         'claim-range foreign-writes range-guard state-copier repository-follower',
-        'saved-keys skipped-changes restored-target follow-events',
+        'copy-whole saved-keys skipped-changes restored-target follow-events',
       ),
       ...inFolder('packages/etcd-client/src/mirror-records', 'key-mapping compare-sides'),
       ...inFolder('packages/actions/src/mirror', 'await-promotion compare-mirror promote-mirror'),

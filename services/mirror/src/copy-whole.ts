@@ -1,4 +1,5 @@
 import {
+  type Checkpoint,
   liesAhead,
   mayHaveSkipped,
   type MirrorTarget,
@@ -26,33 +27,40 @@ export interface CopyWholeOptions {
 }
 
 /**
- * Makes a mirror's target equal to a state of the source by writing all differences, and updates the log and the metrics. Warns if the copy
- * may have applied changes that the user told the mirror to skip.
+ * Makes a mirror's target equal to a state of the source by writing all differences, and updates the log and the metrics. Only a rollback
+ * applies changes that the user told the mirror to skip.
  * @param fallbackReason Why the changes up to this state cannot be replayed one by one. It is logged if the copy has no other reason.
  */
 export async function copyWhole(state: SourceState, options: CopyWholeOptions, fallbackReason: string): Promise<void> {
   const { target, copier, need, logger, metrics, base } = options;
   const { timeline, revision } = state;
+  const { checkpoint } = target;
   metrics.state('copying');
   const reason = copyReason(state, options) ?? fallbackReason;
   logger.info('mirror-compared', { timeline, revision, reason });
+  // A copy of an earlier state is a rollback, which makes the target exactly equal to that state. An interrupted copy may have been a repair.
+  const isRollback = !need.isDue && checkpoint?.copying !== true && !isAfter(state, checkpoint);
   // Restoring the source begins a new timeline. The new timeline may contain changes that the user asked to skip on the old timeline, so
   // use the skip requests of both.
-  // With `base`, the copy honours the skips up to that state, so only the later ones can be undone.
-  const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
+  const skips = [...new Set([timeline, checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.requests).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
-  // An interrupted copy without a base may have been a repair.
-  const isRepair = need.isDue || (target.checkpoint?.copying === true && base === undefined);
-  const written = await copier.copy(state, base, isRepair);
+  const toLookUp = base === undefined ? (target.requests.skips ?? []) : skips;
+  const written = await copier.copy(state, base, isRollback ? [] : toLookUp);
+  const isRepair = need.isDue;
   need.isDue = false;
   noteReached(target, metrics);
   logger.info('mirror-equal', { timeline, revision, written });
   if (!isRepair && mayHaveSkipped(skips, revision)) {
-    logger.warn('mirror-skips-undone', { timeline, revision });
+    logger.warn(isRollback ? 'mirror-skips-undone' : 'mirror-keys-kept', { timeline, revision });
   }
   // Checks whether other clients wrote to the range during the copy.
   await need.judge();
+}
+
+function isAfter({ timeline, revision }: SourceState, checkpoint: Checkpoint | undefined): boolean {
+  // The subtractions compare by timeline, and then by revision.
+  return checkpoint !== undefined && (timeline - checkpoint.source.timeline || revision - checkpoint.revision) > 0;
 }
 
 /** Returns whether a request to skip changes applies to anything after the state `base`, in the source history numbered `timeline`. */

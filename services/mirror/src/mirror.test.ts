@@ -210,7 +210,7 @@ test.each<[string, Skip, boolean]>([
   ['a skipped transaction', { revision: 7 }, true],
   ['skipped deletions', { deletionsBelow: 'b', beforeMs: 1 }, true],
   ['a transaction that is still to come', { revision: 10 }, false],
-])('says when missing deltas bring back what was skipped: %s', async (_, skip, isSaid) => {
+])('warns when missing deltas leave the skipped keys in doubt: %s', async (_, skip, isSaid) => {
   const { keys } = new MemoryEtcd();
   const target = new MirrorTarget(keys, { name: 'prod' });
   await target.advance([writeOf('copy/a')], CHECKPOINT);
@@ -220,7 +220,10 @@ test.each<[string, Skip, boolean]>([
   const moment = {
     get: () => Promise.resolve(undefined),
     async *range() {
-      yield { key: Buffer.from('a'), value: Buffer.from('of a skipped change'), lease: 0n };
+      yield { key: Buffer.from('a'), value: Buffer.from('new'), lease: 0n };
+    },
+    async *versions() {
+      yield { revision: 8, put: {} };
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
@@ -234,6 +237,6 @@ test.each<[string, Skip, boolean]>([
   }) as unknown as RepositorySource;
   using mirror = mirrorOf({ keys, repository, foreignWrites: 'refuse' }, said);
   expect(await mirror.bringTo({ kind: 'latest' })).toBe(true);
-  expect(String((await keys.read([Buffer.from('copy/a')]))[0]!.value)).toBe('of a skipped change');
-  expect(said).toEqual(['deltas-missing', ...(isSaid ? ['mirror-skips-undone'] : [])]);
+  expect(String((await keys.read([Buffer.from('copy/a')]))[0]!.value)).toBe('new');
+  expect(said).toEqual(['deltas-missing', ...(isSaid ? ['mirror-keys-kept'] : [])]);
 });

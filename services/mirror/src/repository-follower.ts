@@ -42,7 +42,7 @@ interface Changes {
  * Updates a mirror's target from the source's backups. Where possible, it replays the deltas. Otherwise it copies the keys that differ
  * between a backup and the target.
  *
- * A *skip* is a change that the user told the mirror to leave out. Only a replay can leave changes out.
+ * A *skip* is a change that the user told the mirror to leave out. Only a replay knows exactly which keys a skip affects.
  */
 export class RepositoryFollower {
   readonly #options: RepositoryFollowerOptions;
@@ -117,11 +117,11 @@ export class RepositoryFollower {
     const changes = isReplayed ? changesAfter(checkpoint.revision) : undefined;
     if (changes !== undefined) {
       const bytes = changes.deltas.reduce((sum, delta) => sum + delta.bytes, 0);
-      // Large deltas are still replayed if changes have to be skipped, because a copy would include those changes.
+      // Large deltas are still replayed if changes have to be skipped, because only a replay skips them exactly.
       if (bytes <= REPLAY_BYTES_MAX || this.#hasSkips(checkpoint!)) return await this.#replay(changes);
       return await this.#copy(point, 'deltas-too-large');
     }
-    // A copy cannot leave out the changes that the user asked to skip. So copy only the state just before the earliest of those changes.
+    // A copy cannot always tell which keys a skip affects. So copy only the state just before the earliest of those changes.
     const pointBeforeSkip = await this.#beforeFirstSkip(point);
     const remainingChanges = pointBeforeSkip && changesAfter(pointBeforeSkip.plan.revision);
     await this.#copy(remainingChanges === undefined ? point : pointBeforeSkip!, 'deltas-missing');
@@ -130,7 +130,7 @@ export class RepositoryFollower {
 
   /**
    * Prepares for the switch to a new timeline after a restore of the source. The new timeline may contain changes that the user asked to
-   * skip, and a copy from it could not leave them out. This method therefore first replays the old timeline until the mirror has passed all
+   * skip, and a copy from it could not tell them apart. This method therefore first replays the old timeline until the mirror has passed all
    * of those changes.
    */
   async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {

@@ -93,6 +93,58 @@ test.for([
   expect(contents()).toBe(expected);
 });
 
+test.for(
+  [
+    { skips: BY_REVISION, isPassed: true, expected: `edited=old ${SAVED}` },
+    { skips: BY_PREFIX, isPassed: true, expected: `added=bad edited=bad ${SAVED}` },
+    { skips: BY_REVISION, isPassed: false, expected: `edited=old ${SAVED}` },
+    { skips: BY_PREFIX, isPassed: false, expected: `added=bad edited=bad ${SAVED}` },
+    { skips: [], isPassed: true, expected: 'added=bad edited=bad plain=old' },
+  ].flatMap((one) => [true, false].map((isExpired) => ({ ...one, isExpired }))),
+)(
+  'a mirror that has fallen behind the deltas keeps what was skipped: %j',
+  async ({ skips, isPassed, isExpired, expected }) => {
+    await using early = modelBackups();
+    await using late = modelBackups();
+    const { pair, contents } = looseCopy();
+    const run = async ({ options }: typeof early): Promise<void> => {
+      using mirror = pair.mirror({ ...options, clock: systemClock, signal: new AbortController().signal });
+      await mirror.bringTo({ kind: 'latest' });
+    };
+    for (const changes of HISTORY) pair.write(changes);
+    await early.of(HISTORY).addFull(2);
+    await run(early);
+    await pair.writeRequests({ skips });
+    if (isPassed) await early.of(HISTORY).addDelta(3, 4);
+    await run(early);
+    const backups = isExpired ? late : early;
+    await backups.of(HISTORY).addFull(LAST);
+    await run(backups);
+    expect(contents()).toBe(expected);
+  },
+);
+
+test.for([
+  { skips: BY_REVISION, expected: `edited=old gone=old ${SAVED}` },
+  { skips: BY_PREFIX, expected: `added=bad edited=bad ${SAVED}` },
+])('so does a mirror whose running source has compacted its position: %j', async ({ skips, expected }) => {
+  const { pair, contents } = looseCopy();
+  const catchUp = async (): Promise<void> => {
+    const run = follow(pair);
+    await run.until(() => pair.revision === pair.source.revision);
+    run.stop();
+    await run.until();
+    await run.ended;
+  };
+  pair.write(HISTORY[0]!);
+  await catchUp();
+  await pair.writeRequests({ skips });
+  for (const changes of HISTORY.slice(1)) pair.write(changes);
+  pair.source.compactRevision = pair.source.revision;
+  await catchUp();
+  expect(contents()).toBe(expected);
+});
+
 test('a repair that comes before the skipped revisions keeps their keys too', async () => {
   const { pair, contents } = looseCopy();
   pair.write(HISTORY[0]!);

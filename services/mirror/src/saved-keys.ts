@@ -1,4 +1,4 @@
-// A repair rewrites the keys that differ from the source, but must keep those that differ because the user skipped their last change. The
+// A resync rewrites the keys that differ from the source, but must keep those that differ because the user skipped their last change. The
 // mirror has no list of these keys, so they are looked up in the source's history. A key that compacted history leaves in doubt is kept.
 import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
 import {
@@ -13,11 +13,11 @@ import {
   startsWith,
 } from '@etcd-ops/etcd-client/mirror-records';
 
-interface Repair {
+interface Resync {
   /** The state of the source that is being copied. */
   state: Pick<SourceState, 'timeline' | 'revision'>;
   readable: Pick<ReadableState, 'keyAt'>;
-  /** The mirror's position before the repair. */
+  /** The mirror's position before the resync. */
   checkpoint: Checkpoint;
   skips: readonly Skip[];
   mapping: KeyMapping;
@@ -30,24 +30,24 @@ interface Span {
   prefix?: Buffer;
 }
 
-/** Yields the differences that a repair may write. */
+/** Yields the differences that a resync may write. */
 export async function* withoutSavedKeys(
   pages: AsyncIterable<Difference[]>,
-  repair: Repair,
+  resync: Resync,
 ): AsyncGenerator<Difference[], void, undefined> {
-  const spans = [...skippedRevisions(repair), ...skippedDeletions(repair)];
+  const spans = [...skippedRevisions(resync), ...skippedDeletions(resync)];
   if (spans.length === 0) return yield* pages;
   for await (const page of pages) {
     const unsaved: Difference[] = [];
     for (const difference of page) {
       const isSaved = difference.kind === 'extra' ? isSkippedDeletion : isSkippedPut;
-      if (!(await isSaved(difference.key, spans, repair))) unsaved.push(difference);
+      if (!(await isSaved(difference.key, spans, resync))) unsaved.push(difference);
     }
     yield unsaved;
   }
 }
 
-async function isSkippedPut(key: Buffer, spans: readonly Span[], { state, readable, mapping }: Repair) {
+async function isSkippedPut(key: Buffer, spans: readonly Span[], { state, readable, mapping }: Resync) {
   const lastPut = await readable.keyAt(mapping.toSource(key), state.revision);
   if (typeof lastPut !== 'number') {
     throw new EtcdOpsError('ETCD_COMPACTED', { message: `The source has compacted revision ${state.revision}` });
@@ -55,8 +55,8 @@ async function isSkippedPut(key: Buffer, spans: readonly Span[], { state, readab
   return spans.some(({ from, to, prefix }) => prefix === undefined && from <= lastPut && lastPut <= to);
 }
 
-async function isSkippedDeletion(key: Buffer, spans: readonly Span[], repair: Repair) {
-  const { state, readable, checkpoint, mapping } = repair;
+async function isSkippedDeletion(key: Buffer, spans: readonly Span[], resync: Resync) {
+  const { state, readable, checkpoint, mapping } = resync;
   const at = (revision: number) => readable.keyAt(mapping.toSource(key), Math.min(revision, state.revision));
   const position = checkpoint.source.timeline === state.timeline ? checkpoint.revision : state.revision;
   for (const { from, to, prefix } of spans) {
@@ -73,7 +73,7 @@ async function isSkippedDeletion(key: Buffer, spans: readonly Span[], repair: Re
 }
 
 /** The skips of earlier timelines count too, because a restored source inherits their revisions. */
-function skippedRevisions({ skips, state }: Repair): Span[] {
+function skippedRevisions({ skips, state }: Resync): Span[] {
   const revisions = skips.flatMap((skip) =>
     'revision' in skip && (skip.timeline ?? 0) <= state.timeline && skip.revision <= state.revision
       ? skip.revision
@@ -88,7 +88,7 @@ function skippedRevisions({ skips, state }: Repair): Span[] {
   return spans;
 }
 
-function skippedDeletions({ skips, state, checkpoint, mapping }: Repair): Span[] {
+function skippedDeletions({ skips, state, checkpoint, mapping }: Resync): Span[] {
   return skips.flatMap((skip) => {
     if ('revision' in skip) return [];
     const prefix = atTarget(keyBytes(skip.deletionsBelow), mapping);

@@ -9,6 +9,7 @@ import {
   type MirrorTarget,
   type NewCheckpoint,
   type ReadableState,
+  type Skip,
   type SourceState,
   tooLarge,
 } from '@etcd-ops/etcd-client/mirror-records';
@@ -70,9 +71,9 @@ export class StateCopier {
    * target has a mix of old and new keys. Returns the number of keys written.
    * @param base The state of the source at the checkpoint. If it is given, the copy leaves out the changes that were skipped up to that
    * state.
-   * @param isRepair A repair has no `base`, because the target also differs by mistake. It finds the skipped keys in the source's history.
+   * @param skips The skips that `base` does not cover. Their keys are looked up in the source's history, and are left out too.
    */
-  async copy(state: SourceState, base?: SourceState, isRepair = false): Promise<number> {
+  async copy(state: SourceState, base?: SourceState, skips: readonly Skip[] = []): Promise<number> {
     const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
     const { clusterId, timeline, revision, observedMs } = state;
     this.#refuseOtherCluster(state);
@@ -85,7 +86,7 @@ export class StateCopier {
       revision,
       ...(observedMs === undefined ? {} : { observedMs }),
     };
-    const { repair: requestedRepair, skips = [] } = target.requests;
+    const { repair: requestedRepair } = target.requests;
     const previous = target.checkpoint;
     const skipped = base && (await this.#skippedUpTo(base));
     await using readable = await state.open(signal);
@@ -105,9 +106,7 @@ export class StateCopier {
     const isSameLease = (sourceLease: bigint, targetLease: bigint): boolean => leases.isSame(sourceLease, targetLease);
     const all = comparePages({ moment: readable, keys, mapping, isSameLease, signal });
     const differences =
-      isRepair && previous !== undefined
-        ? withoutSavedKeys(all, { state, readable, checkpoint: previous, skips, mapping })
-        : all;
+      previous === undefined ? all : withoutSavedKeys(all, { state, readable, checkpoint: previous, skips, mapping });
     // The pace slows the copy down while other clients write to the target.
     const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
     const written = await writeDifferences(skipped?.without(differences) ?? differences, {

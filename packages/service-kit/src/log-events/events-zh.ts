@@ -153,6 +153,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'mirror-comparison-waits': '目标集群所处的 revision 已被源集群压缩；下次变更之后再比较两端',
   'mirror-foreign-write': '其他客户端写入了镜像的范围',
   'mirror-skips-undone': '镜像写入了两个状态之间的差异，其中包含此前跳过的变更',
+  'mirror-keys-kept': '镜像保留了所有可能因跳过而保住的 key，目标中可能仍有源已删除的 key',
   'mirror-leases-lost': '租约在没有镜像续期时已过期，其 key 将被重新写入',
   'mirror-prefix-empty': '源集群中没有该镜像前缀下的 key',
   'mirror-values-bound': 'Kubernetes 加密的 value 与其 key 绑定，在 --to-prefix 的前缀下将无法读取',

@@ -38,7 +38,12 @@ export const MIRROR_EVENTS = {
   'mirror-skips-undone': [
     'warn',
     'The mirror wrote the difference of two states, which includes skipped changes',
-    'The target cluster has received changes that the mirror had skipped earlier. This happens when the source and its backups no longer contain the revision that the mirror had reached. To remove those changes from the target, undo them in the source cluster.',
+    'The mirror was moved back to an earlier state of the source, and the target now equals that state, including changes that the mirror had skipped.',
+  ],
+  'mirror-keys-kept': [
+    'warn',
+    'The mirror kept every key that a skip may have saved, so the target may have keys that the source deleted',
+    'The source and its backups no longer have the changes that the mirror missed. `mirror compare` lists the extra keys, and `mirror compare --repair --replace` deletes them together with the saved ones.',
   ],
   'mirror-leases-lost': [
     'warn',
