@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { policyNameOf } from '@etcd-ops/core';
+import { openStore, policyNameOf, readClusterRecord, responseTimeout } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
+import { etcdAccess, retentionInForce, withRecordedRules, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes } from '@etcd-ops/texts';
 
 const DEFAULT_FULLS = 240;
@@ -11,19 +11,42 @@ const TIMEOUT_MS = 5_000;
 
 /**
  * Logs how much storage the clusters will use if they keep the default of 240 uncompressed full snapshots, and suggests a preset. It
- * queries etcd in the background, so that the daemon starts immediately. Disposing of the result cancels the queries.
+ * queries the stores and etcd in the background, so that the daemon starts immediately. Disposing of the result cancels the queries.
  */
 export function announceDefaultStorage(clusters: readonly ClusterSpec[], logger: Logger): Disposable {
   const cancel = new AbortController();
-  const affected = clusters.filter(keepsDefaultFulls);
   const announce = async (): Promise<void> => {
+    const affected = await findDefaultClusters(clusters, cancel.signal);
+    if (affected.length === 0) return;
     const measured = affected.length <= MEASURED_CLUSTERS_MAX ? affected : [];
     const sizes = await Promise.all(measured.map((cluster) => readDatabaseBytes(cluster, cancel.signal)));
     if (cancel.signal.aborted) return;
     logger.info('default-storage', { clusters: affected.length, ...estimateStorage(sizes) });
   };
-  if (affected.length > 0) void announce();
+  void announce();
   return { [Symbol.dispose]: () => cancel.abort() };
+}
+
+/** Returns the clusters that inherit no other policy from their repository. A cluster whose record cannot be read is left out. */
+export async function findDefaultClusters(
+  clusters: readonly ClusterSpec[],
+  signal: AbortSignal,
+): Promise<ClusterSpec[]> {
+  const found: ClusterSpec[] = [];
+  for (const spec of clusters.filter(keepsDefaultFulls)) {
+    if (signal.aborted) break;
+    try {
+      await using store = await openStore(spec.store);
+      const timeout = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
+      const record = await readClusterRecord(store, spec.name, { signal: timeout });
+      const inherited = withRecordedRules(spec, record);
+      const retention = record === undefined ? spec.retention : retentionInForce(record, inherited);
+      if (keepsDefaultFulls({ ...spec, retention })) found.push(spec);
+    } catch {
+      // The backup itself reports an unusable store.
+    }
+  }
+  return found;
 }
 
 export function keepsDefaultFulls({ snapshots, retention }: ClusterSpec): boolean {
