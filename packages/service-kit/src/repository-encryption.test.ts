@@ -47,7 +47,11 @@ async function createRepository(...fulls: string[]) {
     const began = { cluster: 'test', clusterId: '1', createdAt: new Date(0).toISOString() };
     return store.put(KEY, encodeClusterRecord({ version: 1, kind: 'cluster', ...began, ...fields }));
   };
-  return { dir, store, record, [Symbol.asyncDispose]: () => dir.remove() };
+  const addDelta = async (): Promise<string> => {
+    const rows = rowsOfHistory([0, 1].map(() => [{ key: 'k', value: Buffer.from('v') }])).slice(1);
+    return dir.file(`store/${await repository.addDelta(rows, { lastObservedMs: 5000 })}`);
+  };
+  return { dir, store, record, addDelta, [Symbol.asyncDispose]: () => dir.remove() };
 }
 
 test.for<[string, object, object, string[] | undefined]>([
@@ -77,6 +81,40 @@ test('keys that were turned off or replaced are not inherited', async () => {
     expect.objectContaining({ what: 'encryption' }),
   );
   expect(await findEncryption(store, follower)).toBeUndefined();
+});
+
+test.for<[string, object, string, number, string[] | 'refused' | undefined]>([
+  ['keys that were replaced later', to(OURS), OTHER, 0, 'refused'],
+  ['a key that was removed later', to(OURS, OTHER), OTHER, 0, 'refused'],
+  ['no keys, although encryption began later', {}, OTHER, 0, 'refused'],
+  ['the keys in use', to(OURS, OTHER), `${OTHER},${OURS}`, 0, [OURS, OTHER]],
+  ['some of the keys in use', to(OURS), `${OURS},${OTHER}`, 0, [OURS]],
+  ['keys that are newer than the backups', to(OURS), OTHER, 2000, [OURS]],
+  ['that encryption was turned off after the backups', {}, OTHER, 2000, undefined],
+  ['keys, beside unencrypted backups', to(OURS), 'plain', 0, [OURS]],
+  ['no keys, beside unencrypted backups', {}, 'plain', 0, undefined],
+])('a copy records %s', async ([, recorded, full, savedMs, expected]) => {
+  await using repository = await createRepository(full);
+  await repository.record({ spec: specOf(recorded), specAt: new Date(savedMs).toISOString() });
+  const find = (fields: object) =>
+    findEncryption(repository.store, specOf({ store: { provider: 'Local', bucket: '/copy' }, ...fields }));
+  if (expected === 'refused') await expect(find({})).rejects.toMatchObject(UNKNOWN);
+  else expect((await find({}))?.recipients).toEqual(expected);
+  expect(await find(to(OTHER))).toEqual({ recipients: [OTHER] });
+  // In the store for which the record was written, a one-off backup with other keys must not stop the daemon.
+  expect((await findEncryption(repository.store, specOf()))?.recipients).toEqual(
+    specOf(recorded).encryption?.recipients,
+  );
+});
+
+test('a copy whose record has no keys refuses a writer without keys from the first encrypted delta on', async () => {
+  await using repository = await createRepository('plain');
+  await repository.record({ spec: specOf() });
+  const find = () => findEncryption(repository.store, specOf({ store: { provider: 'Local', bucket: '/copy' } }));
+  const delta = await repository.addDelta();
+  expect(await find()).toBeUndefined();
+  renameSync(delta, `${delta}.age`);
+  await expect(find()).rejects.toMatchObject(UNKNOWN);
 });
 
 test('inherited keys are logged once, and again when they change', async () => {

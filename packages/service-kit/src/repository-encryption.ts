@@ -13,6 +13,7 @@ import {
   readClusterRecord,
   readInventory,
   readRecipients,
+  storeLocationKey,
   type ClusterRecord,
   type ObjectStore,
 } from '@etcd-ops/core';
@@ -61,6 +62,9 @@ export async function withInheritedKeys(
 ): Promise<ClusterSpec> {
   if (!inheritsEncryption(spec)) return spec;
   const recipients = await findRecipients(store, spec, record, options);
+  if (typeof record === 'object' && !lastInherited.has(spec)) {
+    await refuseOutdatedCopy(store, spec, { record, recipients, ...options });
+  }
   if (recipients.length === 0 && spec.encrypt === true) throw missingKeys(spec.name);
   if (recipients.length > 0 && String(recipients) !== String(lastInherited.get(spec))) {
     options.logger?.warn('recipients-inherited', { cluster: spec.name, recipients });
@@ -105,6 +109,34 @@ async function findRecipients(
   }
   if (newest === undefined && spec.requireEncryptionChoice === true) throw missingChoice(spec);
   return [];
+}
+
+/**
+ * Refuses the keys of a copied record if a later backup was encrypted differently. A copy in a write-once store keeps its first
+ * `cluster.json`, which misses every key rotation. A record that was written for this store is not checked, because a one-off backup with
+ * other keys would then stop the daemon.
+ */
+async function refuseOutdatedCopy(
+  store: ObjectStore,
+  spec: ClusterSpec,
+  { record, recipients, signal }: EncryptionOptions & { record: ClusterRecord; recipients: readonly string[] },
+): Promise<void> {
+  const recorded = parseRecordedSpec(record.spec);
+  if (recorded === undefined || storeLocationKey(recorded.store) === storeLocationKey(spec.store)) return;
+  const savedMs = Date.parse(record.specAt ?? record.createdAt);
+  const inventory = await readInventory(store, spec.name, { signal });
+  const [full, delta] = [newestFullOf(inventory), inventory.timelines.at(-1)?.deltas.at(-1)];
+  const inUse = full !== undefined && full.createdAtMs > savedMs ? full.manifest.encryption?.recipients : undefined;
+  // The name of a delta shows that it is encrypted, but not with which keys.
+  const isOutdated =
+    recipients.length === 0
+      ? inUse !== undefined || (delta?.encryption !== undefined && delta.lastObservedMs > savedMs)
+      : inUse !== undefined && recipients.some((one) => !inUse.includes(fingerprintOf(one)));
+  if (!isOutdated) return;
+  throw unknownRecipients(spec, {
+    en: 'cluster.json in this copy is older than the last change of their keys',
+    zh: '此副本中的 cluster.json 早于最近一次密钥变更',
+  });
 }
 
 function unknownRecipients({ name }: ClusterSpec, reason: { en: string; zh: string }): EtcdOpsError {

@@ -5,6 +5,8 @@ import {
   clusterSpecSchema,
   connectBus,
   ensureTopology,
+  lastDone,
+  lastDoneKey,
   startPrivateServer,
 } from '@etcd-ops/bus';
 import { findBinary, missingBinary, tempDir } from '@etcd-ops/local-servers';
@@ -53,4 +55,27 @@ test('applying a file keeps what a later version has written', async (context) =
   const changed = { ...spec('grown'), timezone: 'UTC' };
   expect(await applyClusters(bus, [changed], () => false)).toEqual({ ...none, changed: ['grown'] });
   expect(await stored('grown')).toEqual(changed);
+});
+
+test('a daemon without keys whose last snapshot was encrypted begins no unencrypted repository', async (context) => {
+  if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
+  await using dir = tempDir();
+  const server = await startPrivateServer({ stateDir: dir.file('state') });
+  await using stopping = new AsyncDisposableStack();
+  stopping.defer(() => server.stop());
+  await using bus = await connectBus({ url: server.url, token: server.token, name: 'test' });
+  await ensureTopology(bus);
+  /** Restarts after a snapshot with this key, or after a failed one, and returns whether a new repository needs a choice. */
+  const needsChoice = async (key: string | undefined, fields: object = {}): Promise<boolean> => {
+    const result = { taskId: 'full', finishedAt: new Date(0).toISOString(), ok: key !== undefined, summary: { key } };
+    await lastDone(bus).put(lastDoneKey('full', 'a'), { version: 1, ...result });
+    await applyClusters(bus, [{ ...spec('a'), ...fields }], () => false);
+    return (await clusterSpecs(bus).get(clusterKey('a')))!.value.requireEncryptionChoice === true;
+  };
+  await applyClusters(bus, [spec('a')], () => false);
+  expect([await needsChoice('full.db'), await needsChoice(undefined)]).toEqual([false, false]);
+  expect([await needsChoice('full.db.age'), await needsChoice(undefined)]).toEqual([true, true]);
+  expect(await needsChoice('full.db')).toBe(false);
+  expect(await needsChoice('full.db.age', { encrypt: false })).toBe(false);
+  expect(await needsChoice('full.db.age', { store: { provider: 'Local', bucket: '/other' } })).toBe(false);
 });

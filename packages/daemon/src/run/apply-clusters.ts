@@ -1,4 +1,15 @@
-import { clusterKey, clusterSpecs, mistakenFolders, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import {
+  clusterKey,
+  clusterSpecs,
+  inheritsEncryption,
+  lastDone,
+  lastDoneKey,
+  mistakenFolders,
+  readSummary,
+  type Bus,
+  type ClusterSpec,
+} from '@etcd-ops/bus';
+import { storeLocationKey } from '@etcd-ops/core';
 import type { DesiredFleet } from '../fleet/apply/observe-fleet.ts';
 import { reconcileFleet, type ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
 import { refuseMistakenFolders } from '../fleet/refuse-mistaken-folders.ts';
@@ -16,7 +27,28 @@ export async function applyClusters(
   isOurs: DesiredFleet['isPruned'],
   unsized?: readonly string[],
 ): Promise<ClusterChanges> {
-  return await reconcileFleet({ core: bus }, { clusters, unsized, isPruned: isOurs });
+  const guarded = await Promise.all(clusters.map((spec) => withEncryptionGuard(bus, spec)));
+  return await reconcileFleet({ core: bus }, { clusters: guarded, unsized, isPruned: isOurs });
+}
+
+/**
+ * Sets `requireEncryptionChoice` for a cluster without public keys whose last full snapshot was encrypted. A store that was emptied while
+ * the daemon was stopped would otherwise count as a new repository, and would receive plain text.
+ */
+async function withEncryptionGuard(bus: Bus, spec: ClusterSpec): Promise<ClusterSpec> {
+  if (!inheritsEncryption(spec)) return spec;
+  // An unreadable entry must not stop the backups.
+  const [before, last] = await Promise.all([
+    clusterSpecs(bus).get(clusterKey(spec.name)),
+    lastDone(bus).get(lastDoneKey('full', spec.name)),
+  ]).catch(() => []);
+  if (before === undefined || last === undefined) return spec;
+  if (storeLocationKey(before.value.store) !== storeLocationKey(spec.store)) return spec;
+  // A failed snapshot has no key. This guard may have refused it, and must then outlast the restart.
+  const wasEncrypted = last.value.ok
+    ? readSummary('full', last.value.summary).key?.endsWith('.age')
+    : (before.value.requireEncryptionChoice ?? before.value.encryption !== undefined);
+  return wasEncrypted === true ? { ...spec, requireEncryptionChoice: true } : spec;
 }
 
 /** @throws EtcdOpsError CONFIG_INVALID if registering the clusters would begin a repository in a mistaken folder. */
