@@ -46,7 +46,7 @@ export {
   storesOf,
   type RetainedStore,
 } from './pending-retention.ts';
-export { hasOutdatedRetention, keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
+export { hasOutdatedRetention, keepSpec, recordSpec, settleRetention, withInheritedSettings } from './kept-spec.ts';
 export { isSameRetention, isShorter } from './compare-retentions.ts';
 export { parseRecordedSpec } from './weakened-settings.ts';
 export { RepositoryPresence } from './repository-presence.ts';
@@ -59,7 +59,7 @@ export { estimateByLastFull } from './task-size.ts';
 export { whenAborted } from './when-aborted.ts';
 export { joinServices, runTogether } from './join-services.ts';
 export { packingOf } from './packing-of.ts';
-export { findEncryption, missingKeys, withInheritedKeys } from './repository-encryption.ts';
+export { findEncryption, missingKeys } from './repository-encryption.ts';
 export { readSecret, type Secret } from './secrets/secret-files.ts';
 export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './secrets/secret-reference.ts';
 export { backupOfCluster, clusterOfBackup, NAMESPACE_LABEL, writerSecretOf } from './declared-cluster.ts';

@@ -35,7 +35,7 @@ import {
   storesOf,
   type SpecArrival,
 } from './pending-retention.ts';
-import { withInheritedKeys } from './repository-encryption.ts';
+import { withInheritedKeys, type EncryptionOptions } from './repository-encryption.ts';
 import { hasStandardRules, withRecordedRules, withUnknownPolicyHeld } from './repository-retention.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
@@ -147,8 +147,8 @@ export async function recordSpec(
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
   const keepsStoredSpec = isStale && record.spec !== undefined;
   if (keepsStoredSpec || (await belongsToOtherWriter(store, record, options))) return;
-  const withRules = withRecordedRules(await withInheritedKeys(store, spec, record, options), record, options.source);
-  const next = withSpec(await withUnknownPolicyHeld(store, record, spec, options), withRules, options);
+  const inherited = await withInheritedSettings(store, spec, record, options);
+  const next = withSpec(await withUnknownPolicyHeld(store, record, spec, options), inherited, options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
     // A failed write is ignored if the file already has this spec.
@@ -182,12 +182,12 @@ export async function settleRetention(
     return hasStandardRules(own) ? { ...own.retention, policy: 'KeepAlways' } : own.retention;
   }
   // If the repository's public keys are unknown, the policy still applies, but the configuration is not saved.
-  const withKeys = await withInheritedKeys(store, spec, earlier, options).catch(() => undefined);
-  const withRules = withRecordedRules(withKeys ?? spec, earlier, options.source);
+  const inherited = await withInheritedSettings(store, spec, earlier, options).catch(() => undefined);
+  const withRules = inherited ?? withRecordedRules(spec, earlier, options.source);
   const next = withSpec(await withUnknownPolicyHeld(store, earlier, spec, options), withRules, { ...options, copied });
   if (
     record !== undefined &&
-    withKeys !== undefined &&
+    inherited !== undefined &&
     !dryRun &&
     !isDeepStrictEqual(next, record) &&
     !(await belongsToOtherWriter(store, record, options))
@@ -198,6 +198,19 @@ export async function settleRetention(
   const inForce = retentionInForce(next, { retention: storeIn(withRules).retention, destination: destination?.name });
   const isPending = standingRetentions(next).some((pending) => pending.destination === destination?.name);
   return isPending ? { ...inForce, isPending } : inForce;
+}
+
+/**
+ * Returns the settings to save in `cluster.json`: `spec` with the public keys and the retention rules that it inherits from `record`.
+ * @throws EtcdOpsError as `findEncryption`.
+ */
+export async function withInheritedSettings(
+  store: ObjectStore,
+  spec: ClusterSpec,
+  record: ClusterRecord | undefined,
+  options: EncryptionOptions & Pick<SpecArrival, 'source'>,
+): Promise<ClusterSpec> {
+  return withRecordedRules(await withInheritedKeys(store, spec, record, options), record, options.source);
 }
 
 /** Returns whether a task without the lease must leave the record alone, because another daemon or fleet is writing to the repository. */

@@ -30,7 +30,7 @@ import {
   isSameRetention,
   keepSpec,
   parseRecordedSpec,
-  withInheritedKeys,
+  withInheritedSettings,
   withRecordedRules,
   withUnknownPolicyHeld,
   type ServiceContext,
@@ -235,7 +235,7 @@ export class RepositoryRepair {
         ...(known === undefined
           ? await withUnknownPolicyHeld(store, record, spec, { atMs: clock.now(), signal })
           : record),
-        spec: withRecordedRules(await withInheritedKeys(store, spec, this.#lastRecord, { logger, signal }), known),
+        spec: await withInheritedSettings(store, spec, known, { logger, signal }),
         specAt: at,
       };
     } catch (error) {
