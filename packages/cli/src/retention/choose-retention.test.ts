@@ -1,13 +1,21 @@
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { clusterRecordKey, encodeClusterRecord, readClusterRecord, standingRetentions } from '@etcd-ops/core';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  EtcdOpsError,
+  openStore,
+  readClusterRecord,
+  standingRetentions,
+} from '@etcd-ops/core';
 import { recordSpec } from '@etcd-ops/service-kit';
 import { addActiveWriter } from '@etcd-ops/service-kit/testing';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { readCall } from '../call/read-call.ts';
 import { bareHost } from '../command-line/testing/bare-host.ts';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
 import { tryCommand, typeCommand, withOptions } from '../command-line/testing/type-command.ts';
+import { chooseRetention } from './choose-retention.ts';
 import { gcCommand } from './gc-command.ts';
 import { gcPlanSchema } from './retention-documents.ts';
 
@@ -26,6 +34,12 @@ const specOf = (fields: object) =>
     store: folder('backups'),
     ...fields,
   });
+
+async function optionsOf() {
+  const call = await readCall(gcCommand, ['plan', ...backups.flags], bareHost(backups.scratch.path));
+  if (call.kind === 'help') throw new Error('help was asked for');
+  return call.options as Parameters<typeof chooseRetention>[1];
+}
 
 /** Records the first settings, and then the others as those of another host. */
 async function record(first: object, ...later: object[]): Promise<void> {
@@ -107,4 +121,39 @@ test('each store has its own recorded policy, and a copy that is not recorded ha
   expect([await keptIn('backups'), await keptIn('far'), await keptIn('mounted')]).toEqual([1, 20, 1]);
   expect((await plan(['--destination', 'far'])).policy.keepLast).toBe(30);
   await expect(keptIn('archive')).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+});
+
+test('a destination follows its own record if the primary store has lost its record', async () => {
+  await record({
+    retention: { keepLast: 1 },
+    destinations: [{ name: 'far', store: folder('far'), retention: { keepLast: 20 } }],
+  });
+  cpSync(folder('backups').bucket, folder('far').bucket, { recursive: true });
+  rmSync(backups.scratch.file(`backups/${clusterRecordKey('test')}`));
+  await using store = await openStore(specOf({ store: folder('far') }).store);
+  const options = { ...(await optionsOf()), destination: 'far' };
+  const chosen = await chooseRetention({ store, location: specOf({ store: folder('moved') }).store }, options);
+  expect(chosen?.retention.keepLast).toBe(20);
+});
+
+test("the target of a copy never gets the policy of the source's own store", async () => {
+  await record({
+    retention: { keepLast: 1 },
+    destinations: [{ name: 'far', store: folder('far'), retention: { keepLast: 20 } }],
+  });
+  const { store } = backups.repository;
+  await addActiveWriter(store, specOf({}), { writer: 'a'.repeat(16), clusterId: '1' });
+  const keptIn = async (name: string) => {
+    const target = { store, location: specOf({ store: folder(name) }).store, isTarget: true };
+    return (await chooseRetention(target, { ...(await optionsOf()), destination: 'far' }))?.retention.keepLast;
+  };
+  expect([await keptIn('far'), await keptIn('new')]).toEqual([20, undefined]);
+});
+
+test('settings do not apply while the store refuses to show the recorded policy', async () => {
+  await record({ retention: { keepLast: 9 } });
+  const { store } = backups.repository;
+  vi.spyOn(store, 'get').mockRejectedValue(new EtcdOpsError('STORE_DENIED', { message: 'Denied' }));
+  const options = { ...(await optionsOf()), keepLast: 1, rulesFrom: 'found-settings' } as const;
+  await expect(chooseRetention({ store, location: specOf({}).store }, options)).rejects.toThrow('Denied');
 });

@@ -230,7 +230,8 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     const path = await setAsideEvents(site.options.stateDir, 'test', scene.kind ?? 'same-digest', uploaded);
     const block = join(path, STREAMS_FOLDER, eventsStream('test'), 'msgs', '1.blk');
     if (scene.isCut) truncateSync(block, statSync(block).size - 1);
-    await deleteStoredBacklogs({ ...site.options, clusters: () => [site.spec] });
+    const isAnyLeft = await deleteStoredBacklogs({ ...site.options, clusters: () => [site.spec] });
+    expect(isAnyLeft).toBe(fate === 'seems stored');
     expect(await site.readFate()).toBe(fate);
     expect(readdirSync(dirname(path)).some((name) => name.includes('set-aside'))).toBe(fate !== 'deleted');
   });

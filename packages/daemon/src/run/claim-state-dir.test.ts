@@ -7,6 +7,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { FenceFiles } from '@etcd-ops/writer';
 import { describe, expect, test, vi } from 'vitest';
 import { registerDaemon } from './daemon-register.ts';
+import { moveState } from './move-state.ts';
 import { MOVE_NOTE, stateDirName, userStateRoot, type RepositoryName } from './state-directory.ts';
 import { readStateProblems } from './state-problems.ts';
 import { FILES, readFiles, stateUser, writeFiles } from './testing/former-state.ts';
@@ -75,6 +76,7 @@ describe('the state directory of version 0.11', () => {
     expect(host.find()).toBe(host.former);
     expect([await host.claim(), host.find()]).toEqual([host.target, host.target]);
     expect([readFiles(host.target), readdirSync(host.bucket)]).toEqual([FILES, ['prod']]);
+    expect(readdirSync(host.target)).not.toContain('link');
   });
 
   test('is moved to the path that init saves, but not to a path of the user', async () => {
@@ -94,6 +96,26 @@ describe('the state directory of version 0.11', () => {
     const files = readFiles(host.target);
     expect(files).toMatchObject(FILES);
     expect(Object.keys(files).filter((name) => name.endsWith('7.blk'))).toEqual([expect.stringContaining('set-aside')]);
+  });
+
+  test('replaces what an interrupted move has left, and sets none of it aside', async () => {
+    await using host = newHost();
+    writeFiles(host.former, FILES);
+    writeFiles(`${host.former}.moved`, { 'nats/jetstream/7.blk': 'not deleted' });
+    writeFiles(host.target, { [MOVE_NOTE]: host.former, 'nats/jetstream/7.blk': 'uploaded', 'fence.json': 'lifted' });
+    expect(await host.claim()).toBe(host.target);
+    expect([readFiles(host.target), readdirSync(host.bucket)]).toEqual([FILES, ['prod']]);
+  });
+
+  test.for(['a new installation', 'a finished copy'])('is not required on an unmounted share by %s', async (state) => {
+    await using host = newHost();
+    if (state === 'a finished copy') {
+      writeFiles(host.former, FILES);
+      await moveState(host.former, host.target);
+    }
+    renameSync(host.bucket, host.scratch.file('unmounted'));
+    expect(await host.claim()).toBe(host.target);
+    expect(readFiles(host.target)).toEqual(state === 'a finished copy' ? FILES : {});
   });
 
   test('stays in use while it is locked, or a standby runs in it', async () => {
