@@ -1,6 +1,7 @@
 import { systemClock } from '@etcd-ops/core';
-import type { Skip } from '@etcd-ops/etcd-client/mirror-records';
+import { KeyMapping, type Checkpoint, type Difference, type Skip } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
+import { withoutSavedKeys } from './saved-keys.ts';
 import { follow, Pair, type Change } from './testing/mirror-pair.ts';
 import { asRevisions, modelBackups } from './testing/model-backups.ts';
 
@@ -158,4 +159,37 @@ test('a repair that comes before the skipped revisions keeps their keys too', as
   run.stop();
   await run.until();
   expect(contents()).toBe(`edited=old ${SAVED}`);
+});
+
+/** The keys `put3` to `put9` were last written at those revisions, and `del3` to `del9` were deleted at them. The mirror is at revision 7. */
+test.for<[Skip[], string]>([
+  [[4, 6].map((revision) => ({ revision, timeline: 2 })), 'del4 del6 put4 put6'],
+  [[{ revision: 9, timeline: 2 }], 'del9 put9'],
+  [[{ revision: 4, timeline: 1 }], 'del4 put4'],
+  [[{ revision: 4, timeline: 3 }], ''],
+  [[{ revision: 10, timeline: 2 }], ''],
+  [[{ deletionsBelow: 'del', beforeMs: 0, upTo: { timeline: 2, revision: 8 } }], 'del3 del4 del5 del6 del7 del8'],
+  [[{ deletionsBelow: 'del', beforeMs: 0 }], 'del3 del4 del5 del6 del7'],
+  [[{ deletionsBelow: 'del', beforeMs: 1 }], 'del3 del4 del5 del6 del7 del8 del9'],
+])('with the whole history, %j keeps exactly: %s', async ([skips, expected]) => {
+  const keys = ['del', 'put'].flatMap((kind) => [3, 4, 5, 6, 7, 8, 9].map((revision) => `${kind}${revision}`));
+  async function* pages() {
+    yield keys.map((key) => ({ key: Buffer.from(key), kind: key.startsWith('del') ? 'extra' : 'value' }) as Difference);
+  }
+  const keyAt = async (key: Uint8Array, revision: number) => {
+    const [kind, changed] = [String(key).slice(0, 3), Number(String(key).slice(3))];
+    if (revision < changed) return 2;
+    return kind === 'del' ? 'absent' : changed;
+  };
+  const written: string[] = [];
+  for await (const page of withoutSavedKeys(pages(), {
+    state: { timeline: 2, revision: 9 },
+    readable: { keyAt },
+    checkpoint: { source: { timeline: 2 }, revision: 7 } as Checkpoint,
+    skips,
+    mapping: new KeyMapping('', ''),
+  })) {
+    written.push(...page.map(({ key }) => String(key)));
+  }
+  expect(keys.filter((key) => !written.includes(key)).join(' ')).toBe(expected);
 });
