@@ -2,10 +2,12 @@ import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync,
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { lockIdleStateDir } from '@etcd-ops/bus';
-import { isEphemeral } from '@etcd-ops/core';
+import { isEphemeral, LocalStore } from '@etcd-ops/core';
+import { addActiveWriter } from '@etcd-ops/service-kit/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { FenceFiles } from '@etcd-ops/writer';
 import { describe, expect, test, vi } from 'vitest';
+import { claimStateDir } from './claim-state-dir.ts';
 import { registerDaemon } from './daemon-register.ts';
 import { moveState } from './move-state.ts';
 import { MOVE_NOTE, stateDirName, userStateRoot, type RepositoryName } from './state-directory.ts';
@@ -192,6 +194,49 @@ describe('the state directory of version 0.11', () => {
     expect(await host.claim()).toBe(host.target);
     expect(readFiles(host.target)).toMatchObject(FILES);
   });
+
+  test('of another host is left alone while a daemon holds the lease', async () => {
+    await using host = newHost();
+    await host.wroteOn('another');
+    await new UnflushedMark(host.former, 'prod').set();
+    await addActiveWriter(new LocalStore(host.bucket), host.spec, { writer: 'a'.repeat(16), clusterId: '1' });
+    expect(await host.claim()).toBe(host.target);
+  });
+
+  test('is not taken from a note inside the store, which other users can write', async () => {
+    await using host = newHost();
+    const other = host.scratch.file('other/.etcd-ops/prod');
+    writeFiles(other, FILES);
+    writeFiles(host.former, { [MOVE_NOTE]: other });
+    expect(await host.claim({ given: host.former })).toBe(host.former);
+    expect(readFiles(other)).toEqual(FILES);
+  });
+
+  test.for([
+    ['one', 'this', true],
+    ['one', 'another', true],
+    ['two', 'this', false],
+    ['two', 'another', false],
+  ] as const)(
+    'of a bucket on server %s, below %s working directory, is moved: %s',
+    async ([server, place, isMoved]) => {
+      await using scratch = tempDir();
+      const environment = { XDG_STATE_HOME: scratch.file('state'), ETCD_OPS_SYSTEM_ROOT: scratch.path };
+      const userOf = (name: string) =>
+        stateUser({ provider: 'S3', bucket: 'etcd', endpoint: `http://${name}.invalid` }, environment);
+      const { spec, logger } = userOf('one');
+      const source = scratch.file(`${place}/.etcd-ops/etcd/prod`);
+      const stopped = JSON.stringify({ pid: 7, stateDir: source, clusters: [] });
+      writeFiles(source, { ...FILES, 'daemon.json': stopped });
+      writeFiles(scratch.file('state/etcd-ops/daemons'), { '7.json': stopped });
+      const wrote = { host: hostname(), timeline: 1, revision: 2 };
+      await new FenceFiles(source, userOf(server).spec).saveState({ writer: 'a', count: 1, wrote });
+      const places = { name: 'etcd/prod', former: scratch.file('this/.etcd-ops/etcd/prod'), given: undefined };
+      const target = await claimStateDir({ ...places, clusters: [spec], role: 'daemon', logger, environment });
+      expect(readFiles(isMoved ? target : source)).toMatchObject(FILES);
+      expect(existsSync(source)).toBe(!isMoved);
+    },
+  );
 
   test('of another user is not moved by root', async ({ skip }) => {
     skip(!isRoot, 'only root can change the owner of a file');
