@@ -170,6 +170,14 @@ describe.for<[string, string, [RestoreTarget, string][]]>([
       [LATEST, 'old 7 or new 15?'],
     ],
   ],
+  [
+    'deltas that both hosts continue at the same revision',
+    'old 7-8, new 7-8, new 9-12, old 9-10',
+    [
+      [at(10), 'new 10 or old 10?'],
+      [LATEST, 'new 12 or old 10?'],
+    ],
+  ],
   ['three histories', 'old 7-8, new 7-9, third 7-10', [[at(8), 'third 8 or new 8 or old 8?']]],
 ])('with %s', ([, backups, cases]) => {
   test('a restore gives one history, or a command for each', async () => {
@@ -239,6 +247,17 @@ test('a merged delta belongs to the history of its inputs', async () => {
   const { deltas } = (await repository.inventory()).timelines[0]!;
   await repository.store.delete(deltas.filter(({ first, last }) => last - first === 2).map(({ key }) => key));
   expect(await outcome(repository, LATEST)).toBe('new 12?');
+});
+
+test('the command for a history fails once its backup is gone, and gives no other history', async () => {
+  const repository = await repositoryOf('old 7-7, new 7-9');
+  const { store } = repository;
+  const inventory = await repository.inventory();
+  const refusal = (await orError(() => planRestoreFrom(store, inventory, at(7)))) as EtcdOpsError;
+  const key = [...refusal.remedy.matchAll(/--snapshot (\S+)`/g)].at(-1)![1]!;
+  expect(await restored(repository, { kind: 'snapshot', key })).toBe('old 7');
+  await store.delete([inventory.timelines[0]!.deltas[1]!.key]);
+  await expect(restored(repository, { kind: 'snapshot', key })).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
 });
 
 test('a pin is refused, but a full snapshot that is named by its file is not', async () => {
