@@ -222,7 +222,7 @@ async function storeFull(
   using fileForEdgeProof = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
   const stored = await guarded((given) => uploadFull(key, full, given));
   const manifest = await buildManifest({ ...manifestInput, capturedBy, stored });
-  const loss = findLoss(previousFull, manifest, restored);
+  const loss = await findLoss(previousFull, manifest, { restored, store, signal });
   // Only a takeover cancels this upload, because that leaves the snapshot in the store without its manifest.
   await guard.run(due, (takenOver) => store.put(manifestKey(key), encodeManifest(manifest), { signal: takenOver }));
   reportStoredFull(

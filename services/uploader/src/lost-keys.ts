@@ -39,18 +39,32 @@ export async function readFullBefore(
  * Compares a new full snapshot with the previous one, and reports if most keys are gone or the cluster id has changed.
  * @param restored Set if the cluster was restored from its own backups between the two snapshots. A new cluster id is then expected.
  */
-export function findLoss(
+export async function findLoss(
   before: FullBefore,
-  now: Pick<FullManifest, 'keys' | 'leasedKeys' | 'clusterId'>,
-  restored: Origin | undefined,
-): FoundLoss {
-  const { keys, clusterId } = now;
+  now: Pick<FullManifest, 'cluster' | 'keys' | 'leasedKeys' | 'clusterId'>,
+  { restored, store, signal }: { restored: Origin | undefined; store: ObjectStore; signal: AbortSignal },
+): Promise<FoundLoss> {
+  const { cluster, keys, clusterId } = now;
+  const isReplaced =
+    restored === undefined &&
+    isOtherCluster(before.clusterId, clusterId) &&
+    !(await wasNeverWritten(store, cluster, before, signal));
   // A restore of the newest state of the previous snapshot's timeline has lost nothing, even if there are fewer keys now.
   const isLossless = restored?.isLossless === true && restored.timeline === before.timeline;
   return defineSummary('full', {
     ...(!isLossless && areMostKeysLost(before, now) ? { lostKeys: { before: before.keys!, now: keys! } } : {}),
-    ...(restored === undefined && isOtherCluster(before.clusterId, clusterId)
-      ? { otherCluster: { before: before.clusterId!, now: clusterId } }
-      : {}),
+    ...(isReplaced ? { otherCluster: { before: before.clusterId!, now: clusterId } } : {}),
   });
+}
+
+/** Returns whether the timeline of the previous snapshot ended at revision 1. If the store cannot be listed, it may have had data. */
+async function wasNeverWritten(
+  store: ObjectStore,
+  cluster: string,
+  { timeline, revision }: FullBefore,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (revision !== 1) return false;
+  const inventory = await readInventory(store, cluster, { signal }).catch(() => undefined);
+  return inventory?.timelines.find((one) => one.timeline === timeline)?.deltas.length === 0;
 }

@@ -11,4 +11,4 @@ export { divergedRepository } from '../operations/restore/testing/diverged-repos
 export { TestRepository } from '../operations/restore/testing/repository-of.ts';
 export { faultyStore, type FaultyStore, type StoreFault } from '../storage/testing/faulty-store.ts';
 export { versionedStore } from '../storage/testing/versioned-store.ts';
-export { inventoryOf } from '../repository/testing/repository-samples.ts';
+export { inventoryOf, putDelta, putFull } from '../repository/testing/repository-samples.ts';
