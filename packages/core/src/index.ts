@@ -52,6 +52,7 @@ export {
   TOMBSTONE_KEY_BYTES,
   writeRevisionKey,
   type Revision,
+  EMPTY_REVISION,
 } from './formats/rows/revision.ts';
 export { rowsAbove } from './formats/mvcc/rows-above.ts';
 export {

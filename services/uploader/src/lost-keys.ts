@@ -1,6 +1,7 @@
 import { defineSummary, fullSummarySchema, type LastDone, type TaskSummary } from '@etcd-ops/bus';
 import {
   areMostKeysLost,
+  EMPTY_REVISION,
   isOtherCluster,
   lazily,
   newestFullOf,
@@ -64,7 +65,7 @@ async function wasNeverWritten(
   { timeline, revision }: FullBefore,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (revision !== 1) return false;
+  if (revision !== EMPTY_REVISION) return false;
   const inventory = await readInventory(store, cluster, { signal }).catch(() => undefined);
   return inventory?.timelines.find((one) => one.timeline === timeline)?.deltas.length === 0;
 }

@@ -1,3 +1,4 @@
+import { EMPTY_REVISION } from '../formats/rows/revision.ts';
 import { restorableRanges } from './planning/coverage.ts';
 import type { FullManifest } from './full-manifest.ts';
 import { isOfCluster } from './full-of-cluster.ts';
@@ -79,8 +80,8 @@ export function lostStates(inventory: Inventory): LostState[] {
     const before = allFulls.find(({ key }) => key === end.full);
     // Only the pins that mark the end of a timeline have `endedBy`.
     if (end.endedBy === undefined || before === undefined || newest.timeline < end.endedBy) return [];
-    // An etcd at revision 1 was never written to, so it had nothing to lose.
-    if (end.revision <= 1) return [];
+    // An etcd that was never written to had nothing to lose.
+    if (end.revision <= EMPTY_REVISION) return [];
     const origin = restoreAfter(inventory, end, newest);
     // The cluster was restored to exactly the end of that timeline, or beyond it.
     const isLossless = origin?.isLossless && origin.timeline === end.timeline && origin.revision >= end.revision;

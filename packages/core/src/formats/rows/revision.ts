@@ -12,6 +12,9 @@ const TWO_POW_32 = 0x1_0000_0000;
 /** etcd's main MVCC revision. A JavaScript number is exact up to 2^53, so a larger revision in a file is treated as damage. */
 export type Revision = number;
 
+/** The revision of an etcd that was never written to. */
+export const EMPTY_REVISION = 1;
+
 export interface RevisionKey {
   main: Revision;
   sub: number;

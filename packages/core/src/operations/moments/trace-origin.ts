@@ -4,7 +4,7 @@ import { digestFits } from '../../formats/encryption/sealed-digest.ts';
 import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 import { readStoreRevisions, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
-import { decodeRevisionKey, encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
+import { decodeRevisionKey, EMPTY_REVISION, encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
 import { RevisionDigest } from '../../formats/rows/row-block.ts';
 import { readDeltaEnd } from '../../repository/delta-source.ts';
 import type { Origin } from '../../repository/full-manifest.ts';
@@ -28,8 +28,6 @@ const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 const DIGESTS_MAX = 8;
 /** The most revisions by which a surviving member, from which a cluster was restored, can plausibly be ahead of the backups. */
 const UNSTORED_REVISIONS_MAX = 10_000;
-/** The revision of an etcd that was never written to. */
-const EMPTY_REVISION = 1;
 
 export type TraceOptions = Pick<KeyHistoryOptions, 'identities' | 'scratchDir' | 'signal'>;
 
