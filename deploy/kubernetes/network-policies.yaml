@@ -8,6 +8,7 @@ spec:
     matchLabels: { app.kubernetes.io/name: etcd-ops }
   policyTypes: [Ingress, Egress]
   ingress:
+    # Name the namespace of your Prometheus here.
     - from:
         - namespaceSelector:
             matchLabels: { kubernetes.io/metadata.name: monitoring }

@@ -199,6 +199,13 @@ operator: {}
   # The namespaces that the operator manages and has permissions in, in addition to its own. They must exist. The default is all namespaces.
   # namespaces: [shop, billing]
 
-# Creates a ServiceMonitor and alert rules. The CRDs of the Prometheus operator must be installed.
+# See docs/operations/prometheus.md, which also shows how to check that etcd-ops is scraped.
 prometheusOperator:
+  # Creates a ServiceMonitor and alert rules. The CRDs of the Prometheus operator must be installed. The control-plane pods then serve their
+  # metrics on port 9379 of all addresses of their nodes, unless you set controlPlane.flags.http.
   enabled: false
+  # The labels by which your Prometheus selects both objects. By default, kube-prometheus-stack ignores objects whose label `release` is
+  # not the name of its own Helm release, so set { release: NAME }.
+  labels: {}
+  # The namespace in which Prometheus runs. The network policies admit scrapes only from there, even if `enabled` is false.
+  namespace: monitoring

@@ -5,3 +5,6 @@ kind: Kustomization
 resources:
   - service-monitor.yaml
   - prometheus-rule.yaml
+# By default, kube-prometheus-stack ignores both resources, unless their label `release` is the name of its Helm release:
+# labels:
+#   - pairs: { release: kube-prometheus-stack }

@@ -22,3 +22,5 @@ spec:
     - port: http
       path: /metrics
       interval: 15s
+      # The operator gives each target the label `endpoint`, which would replace the etcd member's address in the metrics of certificates.
+      honorLabels: true

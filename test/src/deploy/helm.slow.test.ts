@@ -272,6 +272,30 @@ test('the small profile has one pod, in which each service keeps its own user, p
   expect(JSON.stringify(named('everybody').spec)).toContain('etcd-ops-nats');
 });
 
+test('Prometheus can select the monitor and the rules, and reach the fleet and the control plane', NO_HELM, () => {
+  const store = { bucket: 'backups', existingSecret: 'mine' };
+  const prometheusOperator = { enabled: true, labels: { release: 'stack' }, namespace: 'observability' };
+  const objects = render({ store, prometheusOperator });
+  expect(objects.filter(({ kind }) => /ServiceMonitor|PrometheusRule/.test(kind))).toMatchObject([
+    { metadata: { labels: { release: 'stack' } } },
+    { metadata: { labels: { release: 'stack' } }, spec: { endpoints: [{ honorLabels: true }] } },
+  ]);
+  expect(objects.find(({ metadata }) => metadata.name === 'everybody')!.spec).toMatchObject({
+    ingress: [{ from: [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'observability' } } }] }],
+  });
+
+  const daemonWith = (flags: object) => {
+    const rendered = render({ controlPlane: { store: { existingSecret: 'mine' }, flags }, prometheusOperator });
+    return podOf(rendered.find(({ kind }) => kind === 'DaemonSet')!).containers[0]!;
+  };
+  const scraped = daemonWith({});
+  expect(scraped.args.filter((arg) => arg.startsWith('--http'))).toEqual(['--http=0.0.0.0:9379']);
+  expect(scraped).toMatchObject({ ports: [{ name: 'http', containerPort: 9379 }] });
+  const onLoopback = daemonWith({ http: '127.0.0.1:9400' });
+  expect(onLoopback.args).toContain('--http=127.0.0.1:9400');
+  expect(onLoopback).not.toHaveProperty('ports');
+});
+
 test('the keys of Azure and Google choose the provider, and become the files that it reads', NO_HELM, () => {
   const filesOf = (objects: Rendered[]) => objects.find(({ stringData }) => stringData !== undefined)!.stringData;
   const storeOf = (objects: Rendered[]) =>

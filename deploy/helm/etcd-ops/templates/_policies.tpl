@@ -3,6 +3,7 @@
 {{- $settings := .settings }}
 {{- $spec := .object.spec }}
 {{- if eq .object.metadata.name "everybody" }}
+{{- $_ := set (first (first $spec.ingress).from).namespaceSelector.matchLabels "kubernetes.io/metadata.name" $settings.prometheusNamespace }}
 {{- if $settings.bundledNats }}
 {{- $nodes := dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/name" "etcd-ops-nats")) }}
 {{- range $spec.egress }}{{ if eq (int (first .ports).port) 4222 }}{{ $_ := set . "to" (list $nodes) }}{{ end }}{{ end }}

@@ -1,6 +1,8 @@
-{{- if (include "etcd-ops.settings" . | fromYaml).controlPlane }}
+{{- $settings := include "etcd-ops.settings" . | fromYaml }}
+{{- if $settings.controlPlane }}
 {{- $top := . }}
-{{- $values := .Values.controlPlane }}
+{{- $values := deepCopy .Values.controlPlane }}
+{{- with $settings.controlPlaneHttp }}{{ $_ := set $values.flags "http" . }}{{ end }}
 {{- range splitList "\n---\n" (.Files.Get "files/kubernetes/control-plane.yaml") }}
 {{- $object := fromYaml . }}
 {{- include "etcd-ops.adopt" (dict "object" $object "top" $top) }}
@@ -48,6 +50,8 @@
 {{- with $values.flags.http }}
 {{- $port := regexFind ":[1-9][0-9]*$" (toString .) | trimPrefix ":" | required "controlPlane.flags.http: the probes need host:port with a fixed port, such as 127.0.0.1:9379" }}
 {{- $host := trimSuffix (printf ":%s" $port) . | trimAll "[]" }}
+{{- /* The Service of the ServiceMonitor finds the port by its name. */}}
+{{- if $settings.scrapesControlPlane }}{{ $_ := set $container "ports" (list (dict "name" "http" "containerPort" (atoi $port))) }}{{ end }}
 {{- range list $container.startupProbe $container.livenessProbe $container.readinessProbe }}
 {{- $_ := set .httpGet "port" (atoi $port) }}
 {{- /* A server on all addresses also answers on loopback. */}}

@@ -4,6 +4,9 @@
 {{- range splitList "\n---\n" ($top.Files.Get $path) }}
 {{- $object := fromYaml . }}
 {{- include "etcd-ops.adopt" (dict "object" $object "top" $top) }}
+{{- if ne $object.kind "Service" }}
+{{- range $name, $value := $top.Values.prometheusOperator.labels }}{{ $_ := set $object.metadata.labels $name $value }}{{ end }}
+{{- end }}
 {{- if and (include "etcd-ops.settings" $top | fromYaml).small (has $object.kind (list "Service" "ServiceMonitor")) }}
 {{- /* In the small profile, each container has its own port. Prometheus ignores port names that no container uses. */}}
 {{- range $index := until (include "etcd-ops.smallPorts" . | atoi) }}
