@@ -1,58 +1,55 @@
-# For each alert: series that fire it, and an earlier time at which it must be silent. The texts are not tested.
+# For each warning: series that fire it, and an earlier time at which it must be silent. The texts are not tested.
 rule_files: [../alerts.yml]
 evaluation_interval: 1m
 tests:
   - interval: 1m
     input_series:
-      - { series: 'etcdops_problem{cluster="prod",id="no-quorum",severity="critical",instance="a"}', values: '1x9' }
-      - { series: 'etcdops_problem{cluster="prod",id="no-quorum",severity="critical",instance="b"}', values: '1x9' }
+      - { series: 'etcdops_problem{cluster="prod",id="not-stored",severity="warning"}', values: '1 1 stale' }
+      - { series: 'etcdops_problem{cluster="prod",id="not-stored",severity="critical"}', values: '_ _ 1x9' }
       - { series: 'etcdops_problem{cluster="restarts",id="member-down",severity="warning"}', values: '1 1 stale' }
+      - { series: 'etcdops_problem{cluster="repaired",id="backups-lost",severity="warning"}', values: '1 stale' }
     promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsProblem",alertstate="firing"}', eval_time: 2m, exp_samples: [] }
+      - { expr: 'ALERTS{alertname="EtcdOpsWarning",alertstate="firing"}', eval_time: 2m, exp_samples: [] }
       - {
-          expr: 'ALERTS{alertname="EtcdOpsProblem",alertstate="firing"}',
+          expr: 'ALERTS{alertname="EtcdOpsWarning",alertstate="firing"}',
           eval_time: 4m,
           exp_samples:
             [
               {
-                labels: 'ALERTS{alertname="EtcdOpsProblem",alertstate="firing",cluster="prod",id="no-quorum",severity="critical"}',
+                labels: 'ALERTS{alertname="EtcdOpsWarning",alertstate="firing",cluster="prod",id="not-stored",severity="warning"}',
+                value: 1,
+              },
+              {
+                labels: 'ALERTS{alertname="EtcdOpsWarning",alertstate="firing",cluster="repaired",id="backups-lost",severity="warning"}',
+                value: 1,
+              },
+            ],
+        }
+      - {
+          expr: 'ALERTS{alertname="EtcdOpsWarning",alertstate="firing"}',
+          eval_time: 6m,
+          exp_samples:
+            [
+              {
+                labels: 'ALERTS{alertname="EtcdOpsWarning",alertstate="firing",cluster="prod",id="not-stored",severity="warning"}',
                 value: 1,
               },
             ],
         }
   - interval: 1m
     input_series:
-      - { series: 'etcdops_destination_lag_seconds{cluster="prod",destination="near"}', values: '60x90' }
-      - { series: 'etcdops_destination_lag_seconds{cluster="prod",destination="far"}', values: '0+60x90' }
+      - { series: 'etcdops_outcome{cluster="prod",outcome="current",instance="a"}', values: '1x20' }
+      - { series: 'etcdops_outcome{cluster="known",outcome="current",instance="b"}', values: '0x20' }
+      - { series: 'etcdops_outcome{cluster="known",outcome="current",instance="standby"}', values: '1x20' }
     promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsDestinationBehind",alertstate="firing"}', eval_time: 60m, exp_samples: [] }
+      - { expr: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing"}', eval_time: 9m, exp_samples: [] }
       - {
-          expr: 'ALERTS{alertname="EtcdOpsDestinationBehind",alertstate="firing"}',
-          eval_time: 80m,
+          expr: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing"}',
+          eval_time: 11m,
           exp_samples:
             [
               {
-                labels: 'ALERTS{alertname="EtcdOpsDestinationBehind",alertstate="firing",cluster="prod",destination="far",severity="warning"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_watcher_watching{cluster="prod",instance="a"}', values: '1x5 0x20' }
-      - { series: 'etcdops_watcher_watching{cluster="prod",instance="b"}', values: '0x25' }
-      - { series: 'etcdops_next_tick_timestamp_seconds{cluster="prod",kind="delta"}', values: '9x25' }
-      - { series: 'etcdops_watcher_watching{cluster="fulls-only"}', values: '0x25' }
-      - { series: 'etcdops_next_tick_timestamp_seconds{cluster="fulls-only",kind="delta"}', values: '0x25' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsNotCaptured",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsNotCaptured",alertstate="firing"}',
-          eval_time: 15m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsNotCaptured",alertstate="firing",cluster="prod",severity="critical"}',
+                labels: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing",cluster="prod",severity="warning"}',
                 value: 1,
               },
             ],
@@ -110,23 +107,6 @@ tests:
         }
   - interval: 1m
     input_series:
-      - { series: 'etcdops_last_start_timestamp_seconds{cluster="prod",cause="gap"}', values: '0x60 3660x20' }
-      - { series: 'etcdops_last_start_timestamp_seconds{cluster="prod",cause="first"}', values: '0x60 3660x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsGap",alertstate="firing"}', eval_time: 60m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsGap",alertstate="firing"}',
-          eval_time: 70m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsGap",alertstate="firing",cluster="prod",severity="critical"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
       - { series: 'etcdops_last_start_timestamp_seconds{cluster="prod",cause="fork"}', values: '0x60 3660x20' }
       - { series: 'etcdops_timeline_restored{cluster="prod"}', values: '0x80' }
       # A standby has read the repository before the fork.
@@ -148,10 +128,8 @@ tests:
   - interval: 1m
     input_series:
       - { series: 'etcdops_last_deletion_alarm_timestamp_seconds{cluster="prod",what="namespace"}', values: '60x80' }
-      - { series: 'etcdops_invariant{cluster="prod",id="chain"}', values: '1x80' }
       - { series: 'etcdops_problem{cluster="prod",id="deletion",severity="critical"}', values: '1x80' }
       - { series: 'etcdops_last_deletion_alarm_timestamp_seconds{cluster="undone",what="keys"}', values: '60x80' }
-      - { series: 'etcdops_invariant{cluster="undone",id="chain"}', values: '1x80' }
     promql_expr_test:
       - {
           expr: 'ALERTS{alertname="EtcdOpsDeletion",alertstate="firing"}',
@@ -165,21 +143,6 @@ tests:
             ],
         }
       - { expr: 'ALERTS{alertname="EtcdOpsDeletion",alertstate="firing"}', eval_time: 70m, exp_samples: [] }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_loss_timestamp_seconds{cluster="prod",what="keys"}', values: '0x60 3660x20' }
-    promql_expr_test:
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsKeysLost",alertstate="firing"}',
-          eval_time: 70m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsKeysLost",alertstate="firing",cluster="prod",severity="critical",what="keys"}',
-                value: 1,
-              },
-            ],
-        }
   - interval: 1m
     input_series:
       - { series: 'etcdops_watcher_owned{cluster="prod",instance="a"}', values: '1x25' }
@@ -199,77 +162,6 @@ tests:
         }
   - interval: 1m
     input_series:
-      - { series: 'etcdops_last_success_timestamp_seconds{cluster="prod",kind="delta"}', values: '60x30' }
-      - { series: 'etcdops_last_success_timestamp_seconds{cluster="calm",kind="delta"}', values: '60x30' }
-      - { series: 'etcdops_watcher_captured_revision{cluster="prod"}', values: '500x30' }
-      - { series: 'etcdops_watcher_captured_revision{cluster="calm"}', values: '400x30' }
-      - { series: 'etcdops_last_revision{cluster="prod",kind="delta"}', values: '400x30' }
-      - { series: 'etcdops_last_revision{cluster="calm",kind="delta"}', values: '400x30' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsNoDelta",alertstate="firing"}', eval_time: 10m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsNoDelta",alertstate="firing"}',
-          eval_time: 25m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsNoDelta",alertstate="firing",cluster="prod",severity="critical"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_success_timestamp_seconds{cluster="prod",kind="full"}', values: '-93000x50' }
-      - { series: 'etcdops_next_tick_timestamp_seconds{cluster="prod",kind="full"}', values: '86400x50' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsNoFull",alertstate="firing"}', eval_time: 9m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsNoFull",alertstate="firing"}',
-          eval_time: 45m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsNoFull",alertstate="firing",cluster="prod",severity="critical"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_failure_timestamp_seconds{cluster="prod",kind="full"}', values: '0x5 300x10' }
-      - { series: 'etcdops_last_success_timestamp_seconds{cluster="prod",kind="full"}', values: '120x15' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsTaskGivenUp",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsTaskGivenUp",alertstate="firing"}',
-          eval_time: 10m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsTaskGivenUp",alertstate="firing",cluster="prod",kind="full",severity="warning"}',
-                value: 1,
-              },
-            ],
-        }
-  # The time of the last success is unknown while the repository cannot be read.
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_failure_timestamp_seconds{cluster="prod",kind="full"}', values: '0x5 300x10' }
-      - { series: 'etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="failed"}', values: '0x5 300x10' }
-    promql_expr_test:
-      - { expr: 'ALERTS{cluster="prod"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'count by (alertname) (ALERTS{cluster="prod",alertstate="firing"})',
-          eval_time: 10m,
-          exp_samples:
-            [
-              { labels: '{alertname="EtcdOpsTaskGivenUp"}', value: 1 },
-              { labels: '{alertname="EtcdOpsProofFailed"}', value: 1 },
-            ],
-        }
-  - interval: 1m
-    input_series:
       - { series: 'etcdops_tasks_total{cluster="prod",kind="restore",result="dead"}', values: '0x6 1x20' }
     promql_expr_test:
       - { expr: 'ALERTS{alertname="EtcdOpsRestoreFailed",alertstate="firing"}', eval_time: 5m, exp_samples: [] }
@@ -280,22 +172,6 @@ tests:
             [
               {
                 labels: 'ALERTS{alertname="EtcdOpsRestoreFailed",alertstate="firing",cluster="prod",severity="warning"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_tasks_total{cluster="prod",kind="full",result="failed"}', values: '0x5 0+1x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsTasksFail",alertstate="firing"}', eval_time: 5m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsTasksFail",alertstate="firing"}',
-          eval_time: 20m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsTasksFail",alertstate="firing",cluster="prod",kind="full",severity="warning"}',
                 value: 1,
               },
             ],
@@ -338,38 +214,6 @@ tests:
         }
   - interval: 1m
     input_series:
-      - { series: 'etcdops_store_failures_total{provider="S3",operation="put"}', values: '0x5 0+2x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsStoreFails",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsStoreFails",alertstate="firing"}',
-          eval_time: 20m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsStoreFails",alertstate="firing",operation="put",provider="S3",severity="warning"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_gc_refused_total{cluster="prod"}', values: '0x6 1x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsCollectionRefused",alertstate="firing"}', eval_time: 5m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsCollectionRefused",alertstate="firing"}',
-          eval_time: 12m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsCollectionRefused",alertstate="firing",cluster="prod",severity="warning"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
       - { series: 'etcdops_host_files_failing{cluster="prod"}', values: '0x5 1x20' }
     promql_expr_test:
       - { expr: 'ALERTS{alertname="EtcdOpsHostFilesFail",alertstate="firing"}', eval_time: 8m, exp_samples: [] }
@@ -397,78 +241,6 @@ tests:
         }
   - interval: 1m
     input_series:
-      - { series: 'etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="failed"}', values: '0x5 300x10' }
-      - { series: 'etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="ok"}', values: '120x15' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsProofFailed",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsProofFailed",alertstate="firing"}',
-          eval_time: 10m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsProofFailed",alertstate="firing",cluster="prod",severity="critical"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_edge_timestamp_seconds{cluster="prod",verdict="failed"}', values: '0x5 300x10' }
-      - { series: 'etcdops_last_edge_timestamp_seconds{cluster="prod",verdict="ok"}', values: '120x15' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsProofFailed",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsProofFailed",alertstate="firing"}',
-          eval_time: 10m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsProofFailed",alertstate="firing",cluster="prod",severity="critical"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_verify_timestamp_seconds{cluster="prod",verdict="damaged"}', values: '0x5 300x10' }
-      - { series: 'etcdops_last_verify_timestamp_seconds{cluster="prod",verdict="sound"}', values: '120x15' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsDamaged",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsDamaged",alertstate="firing"}',
-          eval_time: 10m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsDamaged",alertstate="firing",cluster="prod",severity="critical"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="ok"}', values: '-691000x80' }
-      - { series: 'etcdops_last_start_timestamp_seconds{cluster="prod",cause="first"}', values: '-700000x80' }
-      - { series: 'etcdops_next_tick_timestamp_seconds{cluster="prod",kind="verify"}', values: '9e9x80' }
-      - { series: 'etcdops_last_proof_timestamp_seconds{cluster="young",verdict="ok"}', values: '-9e9x80' }
-      - { series: 'etcdops_last_start_timestamp_seconds{cluster="young",cause="first"}', values: '-600000x80' }
-      - { series: 'etcdops_next_tick_timestamp_seconds{cluster="young",kind="verify"}', values: '9e9x80' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsNotProven",alertstate="firing"}', eval_time: 2m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsNotProven",alertstate="firing"}',
-          eval_time: 75m,
-          exp_samples:
-            [
-              {
-                labels: 'ALERTS{alertname="EtcdOpsNotProven",alertstate="firing",cluster="prod",severity="warning"}',
-                value: 1,
-              },
-            ],
-        }
-  - interval: 1m
-    input_series:
       - { series: 'etcdops_witness_disagreements_total{cluster="prod"}', values: '0x6 1x20' }
     promql_expr_test:
       - { expr: 'ALERTS{alertname="EtcdOpsMembersDisagree",alertstate="firing"}', eval_time: 5m, exp_samples: [] }
@@ -478,21 +250,10 @@ tests:
           exp_samples:
             [
               {
-                labels: 'ALERTS{alertname="EtcdOpsMembersDisagree",alertstate="firing",cluster="prod",severity="critical"}',
+                labels: 'ALERTS{alertname="EtcdOpsMembersDisagree",alertstate="firing",cluster="prod",severity="warning"}',
                 value: 1,
               },
             ],
-        }
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_build_info{name="scheduler"}', values: '1x5 _x40' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsAbsent",alertstate="firing"}', eval_time: 10m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsAbsent",alertstate="firing"}',
-          eval_time: 40m,
-          exp_samples:
-            [{ labels: 'ALERTS{alertname="EtcdOpsAbsent",alertstate="firing",severity="critical"}', value: 1 }],
         }
   - interval: 1m
     input_series:
@@ -505,7 +266,7 @@ tests:
           exp_samples:
             [
               {
-                labels: 'ALERTS{alertname="EtcdOpsServiceDown",alertstate="firing",instance="a",job="etcd-ops",severity="critical"}',
+                labels: 'ALERTS{alertname="EtcdOpsServiceDown",alertstate="firing",instance="a",job="etcd-ops",severity="warning"}',
                 value: 1,
               },
             ],
@@ -523,7 +284,7 @@ tests:
           exp_samples:
             [
               {
-                labels: 'ALERTS{alertname="EtcdOpsServiceGone",alertstate="firing",name="uploader",severity="critical"}',
+                labels: 'ALERTS{alertname="EtcdOpsServiceGone",alertstate="firing",name="uploader",severity="warning"}',
                 value: 1,
               },
             ],
@@ -539,7 +300,7 @@ tests:
           exp_samples:
             [
               {
-                labels: 'ALERTS{account="core",alertname="EtcdOpsNatsAway",alertstate="firing",instance="a",severity="critical"}',
+                labels: 'ALERTS{account="core",alertname="EtcdOpsNatsAway",alertstate="firing",instance="a",severity="warning"}',
                 value: 1,
               },
             ],
@@ -584,56 +345,6 @@ tests:
         }
   - interval: 1m
     input_series:
-      - { series: 'etcdops_cluster_has_leader{cluster="prod"}', values: '1x5 0x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsNoLeader",alertstate="firing"}', eval_time: 5m, exp_samples: [] }
-      - expr: 'ALERTS{alertname="EtcdOpsNoLeader",alertstate="firing"}'
-        eval_time: 10m
-        exp_samples:
-          - labels: 'ALERTS{alertname="EtcdOpsNoLeader",alertstate="firing",cluster="prod",severity="critical"}'
-            value: 1
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_cluster_assessed{cluster="prod"}', values: '1x5 0x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing"}', eval_time: 10m, exp_samples: [] }
-      - expr: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing"}'
-        eval_time: 20m
-        exp_samples:
-          - labels: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing",cluster="prod",severity="warning"}'
-            value: 1
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_cluster_alarm{cluster="prod",alarm="NOSPACE"}', values: '0x5 1x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsAlarmRaised",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - expr: 'ALERTS{alertname="EtcdOpsAlarmRaised",alertstate="firing"}'
-        eval_time: 10m
-        exp_samples:
-          - labels: 'ALERTS{alertname="EtcdOpsAlarmRaised",alertstate="firing",cluster="prod",alarm="NOSPACE",severity="critical"}'
-            value: 1
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_cluster_quota_used_ratio{cluster="prod"}', values: '0.79x20 0.85x20' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsQuotaFills",alertstate="firing"}', eval_time: 20m, exp_samples: [] }
-      - expr: 'ALERTS{alertname="EtcdOpsQuotaFills",alertstate="firing"}'
-        eval_time: 40m
-        exp_samples:
-          - labels: 'ALERTS{alertname="EtcdOpsQuotaFills",alertstate="firing",cluster="prod",severity="warning"}'
-            value: 1
-  - interval: 1m
-    input_series:
-      - { series: 'etcdops_cluster_members_differ{cluster="prod"}', values: '0x5 1 stale' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsMembersDiffer",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - expr: 'ALERTS{alertname="EtcdOpsMembersDiffer",alertstate="firing"}'
-        eval_time: 15m
-        exp_samples:
-          - labels: 'ALERTS{alertname="EtcdOpsMembersDiffer",alertstate="firing",cluster="prod",severity="critical"}'
-            value: 1
-  - interval: 1m
-    input_series:
       - { series: 'etcdops_cluster_certificate_expiry_days{cluster="prod",certificate="client"}', values: '31x5 29x20' }
     promql_expr_test:
       - { expr: 'ALERTS{alertname="EtcdOpsCertificateExpires",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
@@ -642,31 +353,3 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="EtcdOpsCertificateExpires",alertstate="firing",cluster="prod",certificate="client",severity="warning"}'
             value: 1
-  - interval: 1m
-    input_series:
-      - {
-          series: 'etcdops_cluster_certificate_expiry_days{cluster="prod",certificate="server",endpoint="https://a:2379"}',
-          values: '8x5 -1x20',
-        }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
-      - expr: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing"}'
-        eval_time: 10m
-        exp_samples:
-          - labels: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing",cluster="prod",certificate="server",endpoint="https://a:2379",severity="critical"}'
-            value: 1
-  # Three nodes are restarted in turn, and then one stays down.
-  - interval: 1m
-    input_series:
-      - {
-          series: 'etcdops_problem{id="nats-degraded",severity="warning"}',
-          values: '1 1 stale 1 1 stale 1 1 stale 1x9',
-        }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertname="EtcdOpsNatsDegraded",alertstate="firing"}', eval_time: 7m, exp_samples: [] }
-      - {
-          expr: 'ALERTS{alertname="EtcdOpsNatsDegraded",alertstate="firing"}',
-          eval_time: 13m,
-          exp_samples:
-            [{ labels: 'ALERTS{alertname="EtcdOpsNatsDegraded",alertstate="firing",severity="warning"}', value: 1 }],
-        }

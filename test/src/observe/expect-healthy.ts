@@ -111,9 +111,6 @@ function unfinishedWork(pages: readonly (readonly Sample[])[]): string[] {
     if (highest('invariant', `${cluster},id="history"`) === 0) lines.push(`${cluster}: the backups are not current`);
     const [captured, stored] = [highest('watcher_captured_revision', cluster), highest('last_revision', cluster)];
     if (captured > stored) lines.push(`${cluster}: revision ${captured} is captured, and ${stored} is stored`);
-    // The alerts are evaluated as if the scraped values lasted, so wait for a check of the members that found a leader.
-    const checks = named('cluster_assessed').filter(({ labels }) => labels.includes(cluster));
-    if (checks.length > 0 && checks.every(({ value }) => value === 0)) lines.push(`EtcdOpsClusterUnknown{${cluster}}`);
     // Two daemons that take over at the same time both capture, until the later one notices that at its next poll.
     const owners = named('watcher_owned').filter(({ labels, value }) => labels.includes(cluster) && value > 0);
     if (owners.length > 1) lines.push(`${cluster}: ${owners.length} watchers own the cluster`);

@@ -25,7 +25,7 @@ export function parseSamples(page: string): Sample[] {
 
 /**
  * Returns the shipped alerts that would fire at some time in the next 90 minutes if the scraped processes stayed as they are. Each is a
- * name with its labels, such as `EtcdOpsProblem{cluster="prod", id="gap", severity="warning"}`. promtool evaluates the rules.
+ * name with its labels, such as `EtcdOpsWarning{cluster="prod", id="gap", severity="warning"}`. promtool evaluates the rules.
  */
 export async function firingAlerts(targets: readonly (readonly Sample[])[]): Promise<string[]> {
   const promtool = findBinary('promtool');

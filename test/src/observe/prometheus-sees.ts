@@ -13,6 +13,7 @@ const NOT_OF_A_LONE_MEMBER = /\betcdops_cluster_(?:members_differ|certificate_ex
 /** Panels that are empty in such a fleet although their series exist; each with the reason. */
 const EMPTY_WHILE_WELL: Readonly<Record<string, string>> = {
   'etcd-ops: cluster: Blocked by defragmentation': 'no member was defragmented',
+  'etcd-ops: fleet: Outcomes that are not good': 'all are good',
   'etcd-ops: fleet: Failed task attempts': 'none failed',
   'etcd-ops: fleet: Gaps and diverged histories in the last day': 'the first one is neither a gap nor a fork',
   'etcd-ops: fleet: Failed verifications': 'none failed',
@@ -27,7 +28,8 @@ interface Rule {
   name: string;
   health: string;
   lastError?: string;
-  state: string;
+  /** A recording rule has no state. */
+  state?: string;
 }
 
 /**
@@ -75,7 +77,9 @@ export async function prometheusSees(
     expect(rules.map(({ health, lastError = '' }) => ({ health, lastError }))).toEqual(
       rules.map(() => ({ health: 'ok', lastError: '' })),
     );
-    expect(rules.filter(({ state }) => state !== 'inactive').map(({ name, state }) => `${name} ${state}`)).toEqual([]);
+    expect(
+      rules.filter(({ state = 'inactive' }) => state !== 'inactive').map(({ name, state }) => `${name} ${state}`),
+    ).toEqual([]);
   }, WAIT);
 }
 

@@ -13,12 +13,14 @@ export interface Query {
   readonly labels: readonly string[];
 }
 
-/** The queries of the alert rules; their results are empty while all is well. */
+/** Returns the queries of the alerting and recording rules. */
 export function queriesOfAlerts(): Query[] {
   const { groups } = parse(readFileSync(join(DEPLOY, 'prometheus', 'alerts.yml'), 'utf8')) as {
-    groups: { rules: { alert: string; expr: string }[] }[];
+    groups: { rules: { alert?: string; record?: string; expr: string }[] }[];
   };
-  return groups.flatMap(({ rules }) => rules).map(({ alert, expr }) => ({ who: alert, expr, labels: [] }));
+  return groups
+    .flatMap(({ rules }) => rules)
+    .map(({ alert, record, expr }) => ({ who: (alert ?? record)!, expr, labels: [] }));
 }
 
 /** Returns the series that a query uses, without its conditions on values. */

@@ -13,6 +13,8 @@ const FULL = 'etcdops_last_success_timestamp_seconds{cluster="prod",kind="full"}
 const DELTA = 'etcdops_last_success_timestamp_seconds{cluster="prod",kind="delta"}';
 const REVISION = 'etcdops_last_revision{cluster="prod",kind="delta"}';
 const TESTED = 'etcdops_last_proof_timestamp_seconds{cluster="prod",verdict="ok"}';
+const DATA_LOST = 'EtcdOpsProblem{cluster="prod", outcome="intact", severity="critical"}';
+const warning = (id: string): string => `EtcdOpsWarning{cluster="prod", id="${id}", severity="warning"}`;
 
 async function valuesOf(target: MetricsTarget): Promise<Record<string, number>> {
   return Object.fromEntries((await scrape(target)).map(({ name, labels, value }) => [`${name}{${labels}}`, value]));
@@ -20,7 +22,7 @@ async function valuesOf(target: MetricsTarget): Promise<Record<string, number>> 
 
 const flagsOf = ({ repository, etcd }: BackedUpEtcd): string[] => [...repository.flags, '--endpoints', etcd.endpoint];
 
-/** Waits for a problem and for the start of a history, which a later task reports. Returns the names of the alerts that then fire. */
+/** Waits for a problem and for the start of a history, which a later task reports. Returns the alerts that then fire. */
 async function alertsWith(target: MetricsTarget, id: string, cause: string): Promise<string[]> {
   const samples = await eventually(async () => {
     const scraped = await scrape(target);
@@ -28,7 +30,7 @@ async function alertsWith(target: MetricsTarget, id: string, cause: string): Pro
       scraped.some((one) => one.name === `etcdops_${name}` && one.labels.includes(label) && one.value > 0);
     return isSet('problem', `id="${id}"`) && isSet('last_start_timestamp_seconds', `cause="${cause}"`) && scraped;
   }, WAIT);
-  return (await firingAlerts([samples])).map((alert) => alert.split('{')[0]!);
+  return await firingAlerts([samples]);
 }
 
 test('a daemon without its state has the last backups and test restore of the repository', NEEDS, async () => {
@@ -78,7 +80,7 @@ test('a gap, and an etcd that came back empty, raise their alerts', NEEDS, async
   await keys.compact(await keys.revision());
   await using daemon = await startDaemon(flagsOf(cluster), { stateDir: repository.stateDir });
   await daemon.tasks.store(await keys.put('a', 'after the gap'));
-  expect(await alertsWith(daemon, 'gap', 'gap')).toEqual(expect.arrayContaining(['EtcdOpsGap', 'EtcdOpsProblem']));
+  expect(await alertsWith(daemon, 'gap', 'gap')).toEqual(expect.arrayContaining([DATA_LOST, warning('gap')]));
 
   await etcd.kill();
   rmSync(etcd.members[0]!.dataDir, { recursive: true });
@@ -86,7 +88,7 @@ test('a gap, and an etcd that came back empty, raise their alerts', NEEDS, async
   await daemon.tasks.untilStatus(({ last }) => readSummary('full', last['full']?.summary).timeline === 2);
   await daemon.tasks.runTask('delta');
   expect(await alertsWith(daemon, 'keys-lost', 'fork')).toEqual(
-    expect.arrayContaining(['EtcdOpsFork', 'EtcdOpsKeysLost', 'EtcdOpsProblem']),
+    expect.arrayContaining([DATA_LOST, warning('keys-lost'), 'EtcdOpsFork{cluster="prod", severity="warning"}']),
   );
   const { stdout } = await runCli(['status', ...repository.flags]);
   expect(stdout).toContain('Most keys are gone');

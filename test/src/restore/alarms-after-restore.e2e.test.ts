@@ -44,7 +44,7 @@ async function restoreInto({ etcd }: BackedUpEtcd, token: string, flags: readonl
   await runCliOk(['restore', ...member, ...peers, ...flags]);
 }
 
-/** Expects the problems of `status`, and the labels of the metrics behind EtcdOpsGap and EtcdOpsKeysLost. Without problems, no alert may fire. */
+/** Expects the problems of `status`, and the labels of the metrics of gaps and lost keys. Without problems, no alert may fire. */
 async function expectAlarms({ repository, daemon }: BackedUpEtcd, problems: string[], metrics: string[] = []) {
   const justified = ['nothing-proven'];
   if (problems.length === 0) {

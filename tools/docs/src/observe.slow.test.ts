@@ -12,17 +12,20 @@ import { runbookAddress } from './runbook-pages.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const RULES = join(ROOT, 'deploy', 'prometheus', 'alerts.yml');
+const TESTS = ['alerts', 'pages'].map((name) => join(ROOT, 'deploy', 'prometheus', 'tests', `${name}.test.yml`));
 const GRAFANA = join(ROOT, 'deploy', 'grafana', 'dashboards');
 
 interface Rule {
-  alert: string;
+  alert?: string;
+  record?: string;
   expr: string;
   labels: Record<string, string>;
   annotations: Record<string, string>;
 }
 
 const alerts = parse(readFileSync(RULES, 'utf8')) as { groups: { rules: Rule[] }[] };
-const rules = alerts.groups.flatMap((group) => group.rules);
+const rules = alerts.groups.flatMap((group) => group.rules).filter(({ alert }) => alert !== undefined);
+const records = alerts.groups.flatMap((group) => group.rules).filter(({ record }) => record !== undefined);
 const metrics = new Map<string, MetricDescription>(
   declaredMetrics().flatMap((one) => one.metrics.map((metric) => [metric.name, metric] as const)),
 );
@@ -33,7 +36,7 @@ const TARGET_LABELS = ['instance', 'job'];
 function wrongIn(expr: string): string[] {
   const wrong: string[] = [];
   const own: MetricDescription[] = [];
-  for (const [, name, selector = ''] of expr.matchAll(/\b(etcdops_[a-z_0-9]+)(?:\{([^}]*)\})?/g)) {
+  for (const [, name, selector = ''] of expr.matchAll(/\b(etcdops_[a-z_0-9]+)(?::[a-z]+)?(?:\{([^}]*)\})?/g)) {
     const metric = metrics.get(name!) ?? histogramOf(name!);
     if (metric === undefined) wrong.push(`there is no metric ${name}`);
     else own.push(metric);
@@ -87,18 +90,27 @@ describe('metrics', () => {
 });
 
 describe('alert rules', () => {
-  test.each(rules)('$alert uses existing metrics and an existing runbook', ({ expr, labels, annotations }) => {
+  test.each(rules)('$alert uses existing metrics and an existing runbook', ({ alert, expr, labels, annotations }) => {
     expect(wrongIn(expr)).toEqual([]);
-    // A rule on the problem metrics takes its severity from the series, so it needs no fixed severity label.
-    if (!expr.includes('severity')) expect(['critical', 'warning']).toContain(labels['severity']);
+    // A name with both severities would let one cluster's critical alert inhibit the warnings of all others.
+    expect(labels['severity']).toBe(alert === 'EtcdOpsProblem' || alert === 'EtcdOpsAbsent' ? 'critical' : 'warning');
     expect(annotations['summary']).toBeTruthy();
     expect(annotations['description']).toMatch(/\.|\?$/);
     const [, anchor = ''] = annotations['runbook_url']!.split('#');
     expect(annotations['runbook_url']).toBe(`docs/${runbookAddress(anchor)}`);
   });
 
+  test.each(records)('$record uses existing metrics', ({ expr }) => {
+    expect(wrongIn(expr)).toEqual([]);
+  });
+
+  test('page for every outcome', () => {
+    const paged = new Set(rules.flatMap(({ labels }) => labels['outcome'] ?? []));
+    expect([...paged]).toEqual(metrics.get('etcdops_outcome')?.labels['outcome']);
+  });
+
   test('all have a test', () => {
-    const tried = readFileSync(join(ROOT, 'deploy', 'prometheus', 'tests', 'alerts.test.yml'), 'utf8');
+    const tried = TESTS.map((file) => readFileSync(file, 'utf8')).join('');
     expect(rules.map(({ alert }) => alert).filter((alert) => !tried.includes(`alertname="${alert}"`))).toEqual([]);
   });
 
@@ -111,9 +123,8 @@ describe('alert rules', () => {
   test('pass the tests of promtool', ({ skip }) => {
     const promtool = findBinary('promtool');
     if (promtool === undefined) return skip(missingBinary('promtool'));
-    execFileSync(promtool, ['check', 'rules', RULES]);
-    const tests = join(ROOT, 'deploy', 'prometheus', 'tests', 'alerts.test.yml');
-    const { status, stdout, stderr } = spawnSync(promtool, ['test', 'rules', tests], { encoding: 'utf8' });
+    execFileSync(promtool, ['check', 'rules', '--lint-fatal', RULES]);
+    const { status, stdout, stderr } = spawnSync(promtool, ['test', 'rules', ...TESTS], { encoding: 'utf8' });
     expect(status, stdout + stderr).toBe(0);
   });
 });

@@ -31,7 +31,7 @@ interface ClusterLosses {
 }
 
 /**
- * Sets the metrics behind the critical alerts for lost revisions and lost keys. These metrics depend on several entries of the task
+ * Sets the metrics of lost revisions and lost keys. These metrics depend on several entries of the task
  * history. Only the next full snapshot distinguishes a gap from a restore, and a later restore resolves a loss.
  */
 export class LossMetrics {

@@ -9,6 +9,22 @@ export const CLUSTER_DASHBOARD: Dashboard = {
   variables: [{ name: 'cluster', label: 'Cluster', metric: 'etcdops_watcher_watching' }],
   rows: [
     {
+      title: 'Current state',
+      panels: [
+        {
+          title: 'Outcomes',
+          description:
+            'Whether the backups are current and restorable, etcd works, and the data is intact. The worst is the verdict of `etcd-ops status`.',
+          type: 'stat',
+          unit: 'level',
+          width: 24,
+          queries: [
+            ['max by (cluster, outcome) (etcdops_outcome{cluster!="",cluster=~"$cluster"})', '{{cluster}} {{outcome}}'],
+          ],
+        },
+      ],
+    },
+    {
       title: 'Capture of changes',
       panels: [
         {

@@ -4,8 +4,8 @@ export interface Panel {
   /** What the values mean, and when to investigate. */
   description: string;
   type: 'timeseries' | 'stat' | 'table' | 'bargauge';
-  /** Grafana's name of the unit. */
-  unit: 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit' | 'dateTimeFromNow';
+  /** Grafana's name of the unit, or `level` for the values of `etcdops_outcome`. */
+  unit: 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit' | 'dateTimeFromNow' | 'level';
   /** PromQL, and the legend. In a table, the legend is the title of the value column; '' hides the column. */
   queries: readonly (readonly [expr: string, legend: string])[];
   /** The values at which the panel turns yellow and red. With `below`, lower values are worse. */
@@ -28,6 +28,17 @@ export interface Dashboard {
 const COLUMNS = 24;
 const HEIGHT = 8;
 const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
+const LEVEL_MAPPINGS = [
+  {
+    type: 'value',
+    options: {
+      0: { text: 'good', color: 'green' },
+      1: { text: 'unknown', color: 'text' },
+      2: { text: 'warning', color: 'yellow' },
+      3: { text: 'critical', color: 'red' },
+    },
+  },
+];
 
 /** Returns Grafana's dashboard model, in the schema that Grafana 9 and newer read. */
 export function dashboardJson({ uid, title, description, variables, rows }: Dashboard): string {
@@ -95,7 +106,7 @@ function panelJson(panel: Panel, id: number, gridPos: object): unknown {
     datasource: DATASOURCE,
     fieldConfig: {
       defaults: {
-        unit,
+        ...(unit === 'level' ? { mappings: LEVEL_MAPPINGS } : { unit }),
         min: unit === 'dateTimeFromNow' || anyScale ? undefined : 0,
         ...thresholdsJson(thresholds, type),
         ...linksJson(panel),
@@ -109,7 +120,9 @@ function panelJson(panel: Panel, id: number, gridPos: object): unknown {
       datasource: DATASOURCE,
       expr,
       legendFormat,
-      ...(isTable ? { instant: true, range: false, format: 'table' } : {}),
+      // A range query would show the last level of a cluster that is no longer scraped.
+      ...(isTable || unit === 'level' ? { instant: true, range: false } : {}),
+      ...(isTable ? { format: 'table' } : {}),
     })),
   };
 }

@@ -20,8 +20,7 @@ export const FLEET_DASHBOARD: Dashboard = {
         },
         {
           title: 'Captured clusters',
-          description:
-            'The number of clusters whose changes are being captured. If a cluster with deltas enabled is missing, see the alert EtcdOpsNotCaptured.',
+          description: 'The number of clusters whose changes are being captured.',
           type: 'stat',
           unit: 'short',
           width: 6,
@@ -46,6 +45,15 @@ export const FLEET_DASHBOARD: Dashboard = {
           width: 6,
           thresholds: { warn: 1, bad: 1 },
           queries: [['count(ALERTS{alertname=~"EtcdOps.*",alertstate="firing"}) or vector(0)', 'firing']],
+        },
+        {
+          title: 'Outcomes that are not good',
+          description:
+            'A row without a cluster is about a whole daemon or fleet. Run `etcd-ops status` for the causes.',
+          type: 'table',
+          unit: 'level',
+          width: 24,
+          queries: [['max by (cluster, outcome) (etcdops_outcome) > 0', 'level']],
         },
       ],
     },
