@@ -100,10 +100,12 @@ createsCertificate: {{ $createsCertificate }}
 natsTlsSecret: {{ ternary "nats-certificate" (default "" $nats.tlsSecret) $createsCertificate | quote }}
 natsReplicas: {{ $nats.replicas | default (ternary 1 3 (and $isSmall $isBundled)) }}
 networkPolicies: {{ dig "networkPolicies" "enabled" true $fleet }}
-prometheusNamespace: {{ .Values.prometheusOperator.namespace | default "monitoring" | quote }}
-{{- $http := .Values.controlPlane.flags.http | default (ternary "0.0.0.0:9379" "" .Values.prometheusOperator.enabled) | toString }}
+{{- $prometheus := default dict .Values.prometheusOperator }}
+{{- $isScraped := not (empty $prometheus.enabled) }}
+prometheusNamespace: {{ $prometheus.namespace | default "monitoring" | quote }}
+{{- $http := (default dict .Values.controlPlane.flags).http | default (ternary "0.0.0.0:9379" "" $isScraped) | toString }}
 controlPlaneHttp: {{ $http | quote }}
-scrapesControlPlane: {{ and .Values.prometheusOperator.enabled (not (regexMatch "^(127\\.|localhost:|\\[::1\\]:)" $http)) }}
+scrapesControlPlane: {{ and $isScraped (not (regexMatch "^(127\\.|localhost:|\\[::1\\]:)" $http)) }}
 store: {{ toJson $spec }}
 {{- $hasSecret := and (not $store.podIdentity) (or $hasStore (not (empty $fleet.config.clusters))) }}
 storeSecret: {{ ternary (default "store" $store.existingSecret) "" $hasSecret | quote }}
