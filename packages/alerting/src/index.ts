@@ -20,7 +20,7 @@ export { sendTestNotification } from './notify/test-notification.ts';
 export { readAddress, readUrlWarnings, readWebhook } from './notify/webhook.ts';
 export type { CommandContext } from './notify/wording.ts';
 export { NotificationLog } from './problems/notification-log.ts';
-export { observeServices, partialObservation, noDaemonObservation, type Observation } from './problems/observation.ts';
+export { blindSurvey, noDaemonSurvey, surveyServices, withFacts, type Survey } from './problems/survey.ts';
 export { ProblemMonitor } from './problems/problem-monitor.ts';
 export { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
 export { repositoryLog } from './problems/repository-log.ts';

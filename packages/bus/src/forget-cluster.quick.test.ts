@@ -20,7 +20,7 @@ const restoresOf = (name: string): string[] => [`etcdops.task.restore.any.${name
 const recordsOf = (name: string): string[] => [
   ...restoresOf(name),
   ...['last.full.*', 'last.copy.*.far', 'attempt.full.*', 'attempt.verify.*.id', 'position.*', 'position.*.deletions']
-    .concat('start.*', 'mirror.*.west')
+    .concat('mirror.*.west')
     .map((key) => stateSubject(key.replace('*', name))),
   `etcdops.task.full.any.${name}`,
   `etcdops.task.copy.any.${name}.far`,

@@ -4,7 +4,6 @@ import type { Bus } from './connection.ts';
 import { streamFactsIfAny } from './events/stream-facts.ts';
 import {
   bucketStream,
-  captureStartKey,
   clusterKey,
   clusterToken,
   doneSubject,
@@ -49,7 +48,6 @@ function recordsOf(cluster: string): (readonly [stream: string, subject: string]
     ...withChildren(`attempt.*.${token}`),
     `${mirrorsPrefix(cluster)}>`,
     ...withChildren(positionKey(cluster)),
-    captureStartKey(cluster),
   ];
   return [
     ...kinds

@@ -13,7 +13,6 @@ export {
   clusterOfStream,
   JOBS_BUCKET,
   apiSubject,
-  captureStartKey,
   clusterKey,
   clusterOfTask,
   clusterToken,
@@ -56,7 +55,6 @@ export {
   deletionWatches,
   attempts,
   cancellations,
-  captureStarts,
   clusterSpecs,
   consoleUsers,
   endedSessions,
@@ -111,7 +109,6 @@ export { connectStream, isReached, type StreamConnection } from './events/stream
 export { type Skipped } from './events/part-joiner.ts';
 export { isAlarming, readEvents } from './events/read-events.ts';
 export { flushEvents, type FlushOptions } from './events/flush-events.ts';
-export { oldestWaitingMs } from './events/oldest-waiting.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
 export { encryptionDigest, inheritsEncryption } from './messages/encryption-digest.ts';
@@ -143,6 +140,7 @@ export {
   type FleetAnswer,
   type FleetRequest,
   type ClusterReport,
+  type LeaseFacts,
   type StoreLocation,
 } from './messages/api/fleet-api.ts';
 export { pinAnswerSchema, pinRequestSchema, type PinAnswer, type PinRequest } from './messages/api/pin-api.ts';

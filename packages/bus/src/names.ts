@@ -191,10 +191,6 @@ export function deletionWatchKey(cluster: string): string {
   return `${positionKey(cluster)}.deletions`;
 }
 
-export function captureStartKey(cluster: string): string {
-  return `start.${clusterToken(cluster)}`;
-}
-
 /** Prefix of the reports of a cluster's mirrors. */
 export function mirrorsPrefix(cluster: string): string {
   return `mirror.${clusterToken(cluster)}.`;

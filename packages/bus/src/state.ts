@@ -11,7 +11,7 @@ import { jobSchema, type Job } from './messages/tasks/job.ts';
 import { lastDoneSchema, type LastDone } from './messages/tasks/last-done.ts';
 import { mirrorReportSchema, type MirrorReport } from './messages/mirror-report.ts';
 import { noticesSchema, senderLeaseSchema, type Notices, type SenderLease } from './messages/notice.ts';
-import { captureStartSchema, ownerSchema, type CaptureStart, type Owner } from './messages/owner.ts';
+import { ownerSchema, type Owner } from './messages/owner.ts';
 import { positionSchema, type Position } from './messages/position.ts';
 import { CLUSTERS_BUCKET, ENDED_BUCKET, JOBS_BUCKET, OWNERS_BUCKET, STATE_BUCKET, USERS_BUCKET } from './names.ts';
 
@@ -41,11 +41,6 @@ const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });
  */
 export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'watch' | 'ttlMs'> {
   return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);
-}
-
-/** The captures that have started and not caught up with etcd yet, keyed by `captureStartKey`. */
-export function captureStarts(bus: Bus): Documents<CaptureStart> {
-  return new Documents<CaptureStart>(bus, STATE_BUCKET, captureStartSchema);
 }
 
 /** How far each cluster's captured changes have been uploaded, keyed by `positionKey`. */

@@ -445,6 +445,7 @@ export {
   readWriters,
   removeOldWriters,
   renewalDueMs,
+  renewalMs,
   storingMs,
   withFencingWriter,
   type ListedWriter,

@@ -5,18 +5,18 @@
  */
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { readChangeAgeMs, type ClusterReport, type Failure } from '@etcd-ops/bus';
+import { readChangeAgeMs, type Failure } from '@etcd-ops/bus';
 import {
   etcdSilentMs,
   isLiveWriter,
   lastWriter,
   pidNamespaceId,
-  type Inventory,
   type StandbyRecord,
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
 import { CHANGING_MS, HANDOVER_MS, MEMBERS_SILENT_MS } from './health-limits.ts';
+import { daemonsOf } from './lease-facts.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 export type Lease =
@@ -26,7 +26,7 @@ export type Lease =
   /** The daemon has just released the lease. `successors` are the hosts that are expected to take it. */
   | { state: 'released'; host: string; since: string; successors: readonly string[] }
   /** `cut-off`: the daemon renews the lease, but cannot reach etcd. `ended`: it stopped cleanly. */
-  | { state: 'cut-off' | 'ended' | 'expired'; host: string; since: string };
+  | { state: 'cut-off' | 'ended' | 'expired' | 'suspended'; host: string; since: string };
 
 /** Why the caller has no report from a daemon or fleet. */
 export type AbsentServices =
@@ -42,12 +42,9 @@ export interface Absence {
   problems: HealthProblem[];
   /** The problems of each cluster, in the order of the leases. A problem that all clusters have is in `problems` instead. */
   ofClusters: HealthProblem[][];
-  /** Whether every cluster is known to be backed up, and no daemon or fleet that should respond has failed to. */
-  isNormal: boolean;
 }
 
 export interface LeaseRecords {
-  inventory: Pick<Inventory, 'timelines'>;
   writers: readonly WriterEntry[];
   standbys: readonly (StandbyRecord & { modifiedAtMs: number })[];
 }
@@ -55,7 +52,12 @@ export interface LeaseRecords {
 const UNATTENDED: HealthProblem = { id: 'no-daemon', facts: { state: 'unattended' } };
 
 /** Returns the state of a repository's lease. `nowMs` must be by the same clock as the modification times of the records. */
-export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs: number): Lease {
+export function judgeLease({ writers: all, standbys }: LeaseRecords, nowMs: number): Lease {
+  const writers = daemonsOf(all);
+  const newest = lastWriter(writers);
+  if (newest?.record.isSuspended === true) {
+    return { state: 'suspended', host: newest.record.host, since: new Date(newest.modifiedAtMs).toISOString() };
+  }
   // First look for an active daemon, which holds the lease only if it is also in contact with etcd.
   const live = writers
     .filter((entry) => isLiveWriter(entry, nowMs))
@@ -68,7 +70,6 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
   }
   // No daemon is active, so judge by the last writer. A restarted daemon replaces its own record with a claim, and the other records
   // may be missing or be from an earlier failover. A live claim is used instead then.
-  const newest = lastWriter(writers);
   const endedLongAgo = newest?.record.state === 'ended' && nowMs - newest.modifiedAtMs >= HANDOVER_MS;
   const last = newest === undefined || endedLongAgo ? (live[0] ?? newest) : newest;
   if (last === undefined) return { state: 'unused' };
@@ -84,45 +85,12 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
     .filter((one) => one.host !== host && one.canCapture !== false && nowMs - one.modifiedAtMs <= one.ttlMs)
     .map((one) => one.host);
   const successors = isReleased ? [...claiming, ...readyStandbys] : [];
-  // A repository without deltas, a successor or an active record has only one-off backups.
-  // The successor matters because an idle cluster has no deltas either.
-  const hasDeltas = inventory.timelines.some(({ deltas }) => deltas.length > 0);
-  if (!hasDeltas && successors.length === 0 && !writers.some(({ record }) => record.state === 'writes')) {
-    return { state: 'unused' };
-  }
   return isReleased ? { state: 'released', host, since, successors } : { state: 'ended', host, since };
 }
 
 /** Returns whether the daemon of a state directory has only just begun to start or to stop, so that some of its services may be missing. */
 export async function isChanging(stateDir: string): Promise<boolean> {
   return (await readChangeAgeMs(stateDir)) < CHANGING_MS;
-}
-
-/**
- * Returns whether a daemon's answer is incomplete because the daemon is starting or stopping: a service is not running, no watcher has
- * taken a cluster yet, or another host was quicker to take it.
- */
-export async function isAnswerOfChange(
-  stateDir: string,
-  services: Readonly<Record<string, boolean>> | undefined,
-  reports: readonly Pick<ClusterReport, 'watcher' | 'capture' | 'schedules'>[],
-): Promise<boolean> {
-  const isPartial =
-    Object.values(services ?? {}).includes(false) ||
-    reports.some(
-      ({ watcher, capture, schedules }) => (watcher ?? capture) === undefined && schedules.deltaPeriodMs !== 0,
-    ) ||
-    reports.some(({ capture }) => capture?.watching === false && isLostTakeover(capture.failure));
-  return isPartial && (await isChanging(stateDir));
-}
-
-/**
- * Returns whether a capture waits for a daemon on another host that backs up an etcd with the same id. That happens if two standbys take
- * over at once, until one of them steps down.
- */
-export function isLostTakeover(failure: Pick<Failure, 'code' | 'facts'> | undefined): boolean {
-  const { clusterId, ownClusterId, host, ownHost, fence } = failure?.facts ?? {};
-  return failure?.code === 'REPOSITORY_IN_USE' && fence === undefined && clusterId === ownClusterId && host !== ownHost;
 }
 
 /** Returns whether the repository shows that no daemon is in contact with etcd. Only then is a silent etcd evidence of an outage. */
@@ -133,28 +101,17 @@ export function isUnattended(lease: Lease): boolean {
 /**
  * Returns the problems that follow if no daemon or fleet has answered. That is normal on a standby or a workstation while another host has
  * the lease.
- * @param acceptsUnused Whether a repository to which no daemon has ever written is acceptable.
  */
-export function judgeAbsence(
-  services: AbsentServices,
-  leases: readonly Lease[],
-  { acceptsUnused = false } = {},
-): Absence {
+export function judgeAbsence(services: AbsentServices, leases: readonly Lease[]): Absence {
   const knownLeases = leases.length > 0 ? leases : [{ state: 'unused' } as const];
   const askedProblem = judgeAskedDaemon(services, knownLeases);
-  const isExpectedToAnswer = ['silent', 'fleet-silent', 'refused', 'unreachable', 'exited'].includes(services.state);
-  const isNormal = !isExpectedToAnswer && knownLeases.every(({ state }) => state === 'held');
-  // Without access to the daemon, a repository without a lease may simply be the wrong one.
-  const isUnusedFine = acceptsUnused || 'failure' in services || services.state === 'changing';
   // If the asked daemon is already reported as missing, the leases add nothing.
-  const perCluster = knownLeases.map((lease) =>
-    askedProblem?.id === 'no-daemon' || (lease.state === 'unused' && isUnusedFine) ? [] : judgeHolder(lease, services),
-  );
+  const perCluster = knownLeases.map((lease) => (askedProblem?.id === 'no-daemon' ? [] : judgeHolder(lease, services)));
   // A problem that every cluster has is reported once, for the whole daemon or fleet.
   const [firstProblem] = perCluster[0]!;
   const isSharedByAll = firstProblem !== undefined && perCluster.every(([problem]) => problem?.id === firstProblem.id);
   if (!isSharedByAll) {
-    return { problems: askedProblem === undefined ? [] : [askedProblem], ofClusters: perCluster, isNormal };
+    return { problems: askedProblem === undefined ? [] : [askedProblem], ofClusters: perCluster };
   }
   // The host of one cluster's last daemon says nothing about the other clusters.
   const haveSameFacts = perCluster.every(([problem]) => isDeepStrictEqual(problem!.facts, firstProblem.facts));
@@ -163,7 +120,7 @@ export function judgeAbsence(
     askedProblem === undefined || askedProblem.id === 'daemon-changing'
       ? [sharedProblem]
       : [sharedProblem, askedProblem];
-  return { problems, ofClusters: leases.map(() => []), isNormal };
+  return { problems, ofClusters: leases.map(() => []) };
 }
 
 /** Returns the problem of the daemon or fleet that the caller has asked. */
@@ -205,11 +162,13 @@ function isHeldByOthers(leases: readonly Lease[], ownPid: number): boolean {
 /** Returns the problem that one lease shows. */
 function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProblem[] {
   if (lease.state === 'held' || lease.state === 'unknown') return [];
+  // Copies and backups from cron need no daemon, unless one is set up on this host.
+  if (lease.state === 'unused' && local !== 'exited' && local !== 'standby') return [];
   const since = 'since' in lease ? { since: lease.since } : {};
+  if (lease.state === 'suspended') return [{ id: 'no-daemon', ...since, facts: { state: 'suspended' } }];
   if (lease.state === 'released') {
     // This host cannot be the successor if its daemon has exited.
     const successors = lease.successors.filter((host) => local !== 'exited' || host !== hostname());
-    // Without a successor, nothing will resume the backups, so a stopped daemon is critical at once.
     if (successors.length > 0 || local === 'standby' || local === 'changing') {
       return [{ id: 'daemon-changing', ...since, facts: { releasedBy: lease.host } }];
     }
@@ -219,9 +178,7 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
   }
   if (local === 'standby') return [{ id: 'no-daemon', ...since, facts: { state: 'standing-by' } }];
   if (local === 'changing') return [{ id: 'no-daemon', ...since, facts: { state: 'starting' } }];
-  if (local === 'exited') return [{ id: 'no-daemon', facts: {} }];
-  // Only an unused lease has no host here.
-  if (!('host' in lease)) return [UNATTENDED];
+  if (local === 'exited' || !('host' in lease)) return [{ id: 'no-daemon', facts: {} }];
   const state = lease.state === 'expired' ? 'expired' : 'ended';
   return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state } } }];
 }

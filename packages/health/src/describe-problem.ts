@@ -1,12 +1,14 @@
 import { renderOn, shellSurface } from '@etcd-ops/core';
-import { INVARIANT_IDS, shellLine, TRUTHS, type Language } from '@etcd-ops/texts';
+import { HEALTH_LEVELS, INVARIANT_IDS, OUTCOME_IDS, shellLine, TRUTHS, type Language } from '@etcd-ops/texts';
 import { z } from 'zod';
 import { adviceWithLead, SEVERITIES } from './problems/problem-kind.ts';
-import { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
+import { kindOf, PROBLEM_IDS, type HealthProblem, type JudgedProblem } from './problems/problem.ts';
 
 export const describedProblemSchema = z.object({
   id: z.string().describe(PROBLEM_IDS.join(', ')),
-  severity: z.enum(SEVERITIES).describe('critical or warning'),
+  severity: z
+    .enum(SEVERITIES)
+    .describe('critical while the problem explains a critical outcome, and otherwise warning'),
   since: z.string().exactOptional().describe('when the problem began or was first seen; absent: unknown'),
   message: z.string().describe('what is wrong, in one sentence'),
   advice: z.string().describe('what to do; the text introduces the command'),
@@ -14,6 +16,14 @@ export const describedProblemSchema = z.object({
   manual: z.string().describe('the section of the manual'),
 });
 export type DescribedProblem = z.infer<typeof describedProblemSchema>;
+
+export const verdictSchema = z
+  .enum(HEALTH_LEVELS)
+  .describe('good, unknown, warning or critical: the worst outcome, and at least warning if there is a problem');
+
+export const outcomesSchema = z
+  .record(z.string(), z.enum(HEALTH_LEVELS))
+  .describe(`good, unknown, warning or critical for each of ${OUTCOME_IDS.join(', ')}`);
 
 export const invariantsSchema = z
   .record(z.string(), z.enum(TRUTHS))
@@ -65,9 +75,12 @@ export function fleetReach(flags: readonly string[]): (command: readonly string[
 }
 
 /** Returns the message, advice and command for a problem. All commands, console pages, conditions and notifications show these texts. */
-export function describeProblem({ id, since, facts }: HealthProblem, options: DescribeOptions): DescribedProblem {
+export function describeProblem(problem: HealthProblem | JudgedProblem, options: DescribeOptions): DescribedProblem {
+  const { id, since, facts } = problem;
+  // Only an outcome makes a problem critical.
+  const severity = 'severity' in problem ? problem.severity : 'warning';
   const { language, cluster } = options;
-  const { severity, page, describe } = kindOf(id);
+  const { page, describe } = kindOf(id);
   const texts = describe(facts);
   const { message, command } = texts;
   const omitsCommand = options.omitsCheck === true && command[0] === 'check';

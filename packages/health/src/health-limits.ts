@@ -5,11 +5,22 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
 /** Age at which the reported member health is stale. A large fleet polls every one to two minutes, and reports within half a minute. */
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
-/**
- * How long captured changes may wait for their upload to a slow store before a problem is reported. The actual limit is this time plus
- * three times the interval between deltas.
- */
-export const UNSTORED_MS = 3 * MINUTE_MS;
+/** The default interval between two deltas. */
+export const DELTA_PERIOD_MS = 10_000;
+/** The usual interval between two renewals of the lease. */
+export const RENEWAL_MS = MINUTE_MS;
+
+/** Returns how long ago the backups may last have been current. A restart, a handover and a failover after a crash all take less. */
+export function currentLimitMs(deltaPeriodMs = DELTA_PERIOD_MS): number {
+  return 4 * MINUTE_MS + 3 * deltaPeriodMs;
+}
+
+/** How long etcd may be without a quorum, or silent. A leader election or the restart of a single member takes less. */
+export const OUTAGE_MS = 25_000;
+/** For how long a recovery may keep etcd stopped without a page. */
+export const RECOVERY_MS = 10 * MINUTE_MS;
+/** How long a new gap in the backups is critical. */
+export const GAP_CRITICAL_MS = 60 * MINUTE_MS;
 /** How long a standby may take to become active after a clean stop. It needs two polls, which are at most 10 s apart, and its start. */
 export const HANDOVER_MS = MINUTE_MS;
 /** How long a daemon's services may take to start or to stop. A stop is limited to 50 s. */
@@ -55,6 +66,7 @@ export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_M
 export const NATS_NODE_MS = MINUTE_MS;
 /** How long before a certificate expires the warning begins. The alert rule `EtcdOpsCertificateExpires` has the same limit. */
 export const CERTIFICATE_MS = 30 * DAY_MS;
+export const CERTIFICATE_CRITICAL_MS = 7 * DAY_MS;
 
 /** The age limits that a user may specify. Without a limit, the cluster's schedule determines when a backup is overdue. */
 export interface AgeLimits {

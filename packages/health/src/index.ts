@@ -1,9 +1,10 @@
 /**
- * Evaluates the health of a cluster and its backups in one place, `judgeCluster`. Commands, the console, the operator, metrics,
- * notifications and the heartbeat only display its result, which has two parts:
- * - Six *invariants* (`invariants.ts`) are conditions that must hold, such as "the newest state can be restored". Users see them as checks.
- * - *Problems* explain why an invariant is violated, or report something else that needs an operator's attention.
- *   `problems/problem-rules.ts` defines which invariant each problem violates, and how the problem becomes an alert.
+ * Judges a cluster and its backups in one pure function, `judgeCluster`. Commands, the console, the operator, metrics, notifications and the
+ * heartbeat only display its result:
+ * - Four *outcomes* are each good, unknown, warning or critical: the backups are current (`judge-current.ts`), they can be restored, etcd
+ *   works, and no data is lost. The *verdict* is the worst of them.
+ * - *Problems* explain an outcome, or are mere warnings. `find-problems.ts` finds them, `outcome-rules.ts` says what each means for the
+ *   outcomes, and `problems/problem-rules.ts` how it becomes an alert.
  *
  * The caller passes in whichever of three sources it can reach. Each source has its own folder:
  * - The *report* is the status that the services have recorded in NATS. `judge-report.ts` finds failures in it, and `judge-upkeep.ts` finds
@@ -19,8 +20,8 @@
  *
  * These rules always hold:
  * - The evaluation is a pure function without state, so a problem clears as soon as its cause is no longer observed.
- * - A missing source causes no problem, and leaves its invariants unknown. A violated invariant always comes with a problem.
- * - Only a critical problem suppresses the problems that follow from it.
+ * - A missing source causes no problem, and leaves its outcomes unknown. A critical outcome always comes with a critical problem.
+ * - Only an outcome makes a problem critical, and its time limit does not depend on the cause.
  * - Each cluster has its own list of problems. Problems with a common cause are grouped only for display (`group-problems.ts`).
  * - A problem is an id with facts, which are exchanged between processes and versions. Its texts are in `problems/`, and its thresholds in
  *   `health-limits.ts`.
@@ -52,12 +53,16 @@ export {
   describeProblem,
   fleetReach,
   invariantsSchema,
+  outcomesSchema,
+  verdictSchema,
   problemInOneLine,
   type DescribedProblem,
 } from './describe-problem.ts';
-export { judgeApply, judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
+export { judgeCluster, judgeFleet, judgeProblem, type Health } from './judge-cluster.ts';
+export { findProblems, judgeApply, judgeNodes, judgeServices, liveHead } from './find-problems.ts';
+export { summarizeLease } from './lease-facts.ts';
+export { affects, OUTAGE_IDS } from './outcome-rules.ts';
 export {
-  isAnswerOfChange,
   isChanging,
   isUnattended,
   judgeAbsence,
@@ -67,7 +72,6 @@ export {
   type Lease,
 } from './absent-daemon.ts';
 export { readLease } from './read-lease.ts';
-export { judgeVerdict, type Verdict } from './judge-verdict.ts';
 export {
   findMissingCredentials,
   judgeAccess,
@@ -75,14 +79,14 @@ export {
   type EtcdAttempt,
   type MissingAccess,
 } from './missing-access.ts';
-export type { HealthFacts } from './health-facts.ts';
-export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
+export type { HealthFacts, Observed } from './health-facts.ts';
+export { observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './backups/compare-chain.ts';
 export { sharedSettings } from './backups/shared-settings.ts';
 export { findClusterRecord, readFingerprints, recordDiffers } from './backups/recorded-facts.ts';
 export { readRemoteFacts } from './backups/remote-facts.ts';
-export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';
-export { currentEtcd, failedTaskProblem, isCapturing, restorableMs, restorableState } from './report/judge-report.ts';
+export { failureClassOf, ruleOf } from './problems/problem-rules.ts';
+export { currentEtcd, failedTaskProblem, isCapturing, reportedCurrentMs, restorableMs, restorableState } from './report/judge-report.ts';
 export { loopbackAdvice } from './problems/loopback-advice.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
@@ -90,7 +94,7 @@ export { readEvictionHard } from './kubelet-eviction.ts';
 export { defragBytes, HOW_TO_MEASURE, judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
 export { DISK_PROBLEMS } from './problems/disk-problems.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
-export { kindOf, mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
+export { kindOf, mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type JudgedProblem, type ProblemId } from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 export {
@@ -105,5 +109,5 @@ export { newestSeen } from './backups/newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { credibleAgeMs, judgeRepository, type LiveHead, type RepositoryContext } from './backups/judge-repository.ts';
-export { copyLimitMs, DELETION_ALARM_MS, UNSTORED_MS, type AgeLimits } from './health-limits.ts';
+export { copyLimitMs, DELETION_ALARM_MS, RENEWAL_MS, type AgeLimits } from './health-limits.ts';
 export { alarmPins, type AlarmPin } from './backups/alarm-pins.ts';

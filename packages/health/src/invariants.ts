@@ -1,53 +1,53 @@
+// The six single checks of `-o json` and of the metric `etcdops_invariant`. They also supply the evidence without which an outcome is unknown.
 import type { EtcdFacts, ClusterReport } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
 import { INVARIANT_IDS, TRUTHS, type InvariantId, type Invariants, type Truth } from '@etcd-ops/texts';
-import type { BackupFacts } from './backups/backup-facts.ts';
 import { describeEtcd } from './members/describe-etcd.ts';
-import type { HealthFacts } from './health-facts.ts';
+import { readableBackups, type HealthFacts } from './health-facts.ts';
 import { WATCHER_SILENT_MS } from './health-limits.ts';
 import { isQuotaUnknown } from './members/judge-members.ts';
-import { currentEtcd, hasFullSinceReading, restorableMs, unstoredLimitMs } from './report/judge-report.ts';
+import { currentEtcd, hasFullSinceReading } from './report/judge-report.ts';
 import { repositoryEvidence } from './backups/judge-repository.ts';
-import { ruleOf } from './problems/problem-rules.ts';
-import type { HealthProblem } from './problems/problem.ts';
-import { recordedSettings } from './backups/recorded-facts.ts';
+import type { HealthProblem, ProblemId } from './problems/problem.ts';
 
-/**
- * An invariant is a condition that must hold for a cluster to be protected. Each function here looks for positive evidence of one:
- * - `chain`: the newest state can be restored from the store
- * - `history`: the backups are recent, and are of the running etcd's history
- * - `keys`: the configured encryption keys decrypt the newest backups
- * - `records`: the repository's `cluster.json` is intact
- * - `etcd`: the cluster has a quorum and free space
- * - `alerts`: notifications are delivered
- */
-const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number) => Truth>> = {
-  chain: (facts, nowMs) => storedEvidence('chain', facts, nowMs),
-  history: (facts, nowMs) => combine(comparedHistory(facts, nowMs), capturedHistory(facts, nowMs)),
-  keys: (facts, nowMs) => storedEvidence('keys', facts, nowMs),
-  records: (facts, nowMs) => storedEvidence('records', facts, nowMs),
-  etcd: (facts, nowMs) => {
-    const etcd = observedEtcd(facts, nowMs);
-    // Watchers up to version 0.2 send no verdict. A lost quorum is then reported by a problem instead.
-    return etcd === undefined || isQuotaUnknown(etcd) ? 'unknown' : truthOf(etcd.verdict?.quorum ?? 'yes');
-  },
-  alerts: ({ report }) =>
-    report?.undelivered === undefined ? 'unknown' : report.undelivered.length === 0 ? 'yes' : 'no',
+const BROKEN_BY: Readonly<Record<InvariantId, readonly ProblemId[]>> = {
+  chain: ['repository-gone', 'first-backup', 'no-backup', 'newest-not-restorable'],
+  history: ['not-captured', 'not-stored', 'other-cluster'],
+  keys: ['key-wrong', 'recipients-changed'],
+  records: ['record-missing'],
+  etcd: ['split', 'no-quorum', 'etcd-unreachable', 'corrupt', 'refuses-writes', 'almost-full'],
+  alerts: ['alerts-undelivered'],
 };
 
-/** Returns whether each invariant holds. A problem can make it false or unknown. It is true only with positive evidence. */
-export function judgeInvariants(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): Invariants {
-  // A problem's rule names the invariant that it `breaks`, and those that it `obscures`, which means makes unknown.
-  const rules = problems.map(ruleOf);
-  const judge = (id: InvariantId): Truth => {
-    if (rules.some(({ breaks }) => breaks === id)) return 'no';
-    return rules.some(({ obscures }) => obscures?.includes(id)) ? 'unknown' : EVIDENCE[id](facts, nowMs);
+/** These problems break the chain only if they concern the newest backups. */
+const EXPLAIN_CHAIN: readonly ProblemId[] = ['damaged', 'proof-failed', 'store-unreadable'];
+
+/** Returns the invariant that fails as long as a problem lasts. */
+export function brokenBy(problem: HealthProblem): InvariantId | undefined {
+  if (problem.id === 'invariant-broken') return problem.facts.invariant;
+  return INVARIANT_IDS.find((id) => BROKEN_BY[id].includes(problem.id));
+}
+
+/** Returns whether each invariant holds. It is true only with positive evidence. */
+export function judgeInvariants(
+  facts: HealthFacts,
+  problems: readonly HealthProblem[],
+  { nowMs, isCurrent }: { nowMs: number; isCurrent: boolean },
+): Invariants {
+  const has = (...ids: ProblemId[]): boolean => problems.some(({ id }) => ids.includes(id));
+  const stored = (id: 'chain' | 'keys' | 'records'): Truth =>
+    has('store-unreadable', 'repository-gone') ? 'unknown' : storedEvidence(id, facts, nowMs);
+  const [chain, etcd, undelivered] = [stored('chain'), observedEtcd(facts, nowMs), facts.report?.undelivered];
+  const isEtcdUnknown = etcd === undefined || isQuotaUnknown(etcd) || has('majority-elsewhere', 'quorum-unknown');
+  const evidence: Invariants = {
+    chain,
+    history: chain === 'yes' && isCurrent ? 'yes' : 'unknown',
+    keys: stored('keys'),
+    records: stored('records'),
+    etcd: isEtcdUnknown ? 'unknown' : truthOf(etcd.verdict?.quorum ?? 'yes'),
+    alerts: undelivered === undefined ? 'unknown' : 'yes',
   };
-  const invariants = Object.fromEntries(INVARIANT_IDS.map((id) => [id, judge(id)])) as Invariants;
-  // If the newest backups are not known to be restorable (`chain`), it is also unknown whether a recent state can be restored.
-  return invariants.chain !== 'yes' && invariants.history === 'yes'
-    ? { ...invariants, history: 'unknown' }
-    : invariants;
+  const broken = problems.flatMap((problem) => brokenBy(problem) ?? []);
+  return { ...evidence, ...Object.fromEntries(broken.map((id) => [id, 'no'])) };
 }
 
 /** Returns the invariants whose feature is not configured. JSON reports them as true, and text output shows them as off. */
@@ -61,29 +61,18 @@ export function unconfigured(facts: HealthFacts): InvariantId[] {
   return INVARIANT_IDS.filter((id) => isOff[id]);
 }
 
-/** Returns an additional problem for each failed invariant that the existing problems do not explain. */
-export function unexplained(invariants: Invariants, problems: readonly HealthProblem[]): HealthProblem[] {
-  const explained = new Set(problems.map(ruleOf).map(({ breaks, explains }) => breaks ?? explains));
-  return INVARIANT_IDS.filter((id) => invariants[id] === 'no' && !explained.has(id)).map((invariant) => ({
-    id: 'invariant-broken',
-    facts: { invariant },
-  }));
-}
-
-/**
- * Returns whether a recent state of this etcd is known to be restorable, and no invariant has failed. The heartbeat to an external monitor
- * is sent only if this is true.
- */
-export function isProtected(invariants: Invariants): boolean {
-  return invariants.chain === 'yes' && invariants.history === 'yes' && !Object.values(invariants).includes('no');
-}
-
-/**
- * Returns whether a cluster without problems gets the verdict `all is well`. Only the checks `chain`, `history` and `etcd` must be known to
- * pass, because the other checks cannot be run from every machine.
- */
-export function isWell(invariants: Invariants): boolean {
-  return isProtected(invariants) && invariants.etcd === 'yes';
+/** Returns a problem for a broken chain, or for backups of another history, unless an existing problem explains that. */
+export function unexplained(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): HealthProblem[] {
+  const explained = problems.map((one) => (EXPLAIN_CHAIN.includes(one.id) ? 'chain' : brokenBy(one)));
+  // Without any backup, the chain is missing and not broken.
+  const hasBackups = (readableBackups(facts)?.chain ?? facts.report?.repository?.restorable) !== undefined;
+  const failed: InvariantId[] = [
+    ...(hasBackups && storedEvidence('chain', facts, nowMs) === 'no' ? (['chain'] as const) : []),
+    ...(isOtherHistory(facts) ? (['history'] as const) : []),
+  ];
+  return failed
+    .filter((id) => !explained.includes(id))
+    .map((invariant) => ({ id: 'invariant-broken', facts: { invariant } }));
 }
 
 /** Returns the member status that the caller has just read, or else the status that the watcher reported recently. */
@@ -99,10 +88,6 @@ function combine(...sources: Truth[]): Truth {
 
 function truthOf(word: string | undefined): Truth {
   return TRUTHS.find((truth) => truth === word) ?? 'unknown';
-}
-
-function readableBackups({ backups }: HealthFacts): BackupFacts | undefined {
-  return backups instanceof EtcdOpsError ? undefined : backups;
 }
 
 /**
@@ -132,49 +117,19 @@ export function isReadingSuperseded(facts: HealthFacts): boolean {
 function reportedEvidence(id: InvariantId, { repository, durable }: ClusterReport, nowMs: number): Truth {
   if (repository === undefined || nowMs > Date.parse(repository.expiresAt ?? '')) return 'unknown';
   const { restorable, invariants } = repository;
-  // A restorer of version 0.5 reports only the restorable state, and no invariants.
-  const truth = truthOf(invariants === undefined && id === 'chain' ? restorable && 'yes' : invariants?.[id]);
+  const truth = truthOf(invariants?.[id]);
   // A scan says nothing about a timeline that was uploaded after it.
   return truth === 'yes' && (restorable?.timeline ?? Infinity) < (durable?.timeline ?? 0) ? 'unknown' : truth;
 }
 
-/**
- * Decides whether the backups have the same history as the running etcd. If the watcher service is capturing changes, the answer is yes,
- * because the watcher checks for a diverged history whenever it resumes its watch.
- */
-function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
-  const storedMs = report && restorableMs(report);
-  if (report === undefined || storedMs === undefined) return 'unknown';
-  const { capture, schedules, repository } = report;
-  // If deltas are disabled, each full snapshot is compared with etcd, and a missed snapshot is reported as a problem.
-  if (schedules.deltaPeriodMs === 0) return 'yes';
-  if (capture?.watching !== true) return 'unknown';
+/** Returns whether the running etcd has another history than the backups, by the caller's comparison or by the watcher's report. */
+function isOtherHistory({ compared, report }: HealthFacts): boolean {
+  if (compared?.rows === 'other') return true;
+  const [capture, storedEnd] = [report?.capture, report?.repository?.restorable];
+  if (capture?.watching !== true || storedEnd === undefined) return false;
   // The defaults keep a capture without a position from looking behind the store.
-  const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
-  const storedEnd = repository?.restorable;
-  if (
-    storedEnd !== undefined &&
-    (storedEnd.timeline - timeline || storedEnd.revision - Math.max(revision, headRevision)) > 0
-  ) {
-    // The store has a higher revision than the watcher service reports as captured. That is harmless if the watcher's report is older than
-    // the upload. If the report is clearly newer, it should include the uploaded revision, so the two histories differ.
-    if (Date.parse(capture.at) - Date.parse(storedEnd.at) > WATCHER_SILENT_MS) return 'no';
-    if (storedEnd.timeline > timeline) return 'unknown';
-  }
-  return nowMs - storedMs + lagMs <= unstoredLimitMs(schedules.deltaPeriodMs) ? 'yes' : 'unknown';
-}
-
-/** Decides the same from the caller's own comparison of the backups with etcd (`compared`). */
-function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
-  const { compared, writerHead } = facts;
-  const { end, record } = readableBackups(facts) ?? {};
-  if (compared === undefined || end === undefined) return 'unknown';
-  if (compared.rows === 'other') return 'no';
-  // An idle cluster may have compacted the changes of its newest revision. In that case, only the revision numbers can be compared.
-  if (compared.ahead === 0) return 'yes';
-  // etcd is ahead of the backups, and the store does not show since when. But the writer record may show that etcd was still at
-  // the last backed-up revision. In that case, etcd has moved ahead only after the time in that record.
-  const idleSeenMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
-  const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);
-  return compared.rows === 'same' && nowMs - Math.max(end.timeMs, idleSeenMs) <= limitMs ? 'yes' : 'unknown';
+  const { timeline = Infinity, revision = Infinity, headRevision = 0 } = capture;
+  const isStoreAhead = (storedEnd.timeline - timeline || storedEnd.revision - Math.max(revision, headRevision)) > 0;
+  // A report that is clearly newer than the upload should include the uploaded revision.
+  return isStoreAhead && Date.parse(capture.at) - Date.parse(storedEnd.at) > WATCHER_SILENT_MS;
 }

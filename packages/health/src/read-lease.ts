@@ -17,7 +17,7 @@ interface LeaseOptions {
   signal?: AbortSignal;
 }
 
-type LeaseReading = Omit<LeaseRecords, 'inventory'> & { lease: Lease; clockAheadMs: number };
+type LeaseReading = LeaseRecords & { lease: Lease };
 
 /**
  * Reads a repository's lease, and the records from which it follows. A daemon may only seem to be missing, because a handover has outdated
@@ -26,7 +26,7 @@ type LeaseReading = Omit<LeaseRecords, 'inventory'> & { lease: Lease; clockAhead
  */
 export async function readLease(
   store: ObjectStore,
-  inventory: Pick<Inventory, 'cluster' | 'timelines' | 'writers' | 'standbys'>,
+  inventory: Pick<Inventory, 'cluster' | 'writers' | 'standbys'>,
   { clockAheadMs: assumedAheadMs, signal }: LeaseOptions,
 ): Promise<LeaseReading> {
   const { cluster } = inventory;
@@ -37,7 +37,9 @@ export async function readLease(
       readWriters(store, cluster, listedWriters, { signal }),
       readStandbys(store, cluster, { ...(listedStandbys && { listed: listedStandbys }), signal }),
     ]);
-    return { writers, standbys, clockAheadMs, lease: judgeLease({ inventory, writers, standbys }, nowMs) };
+    // The records are returned with times by this host's clock.
+    const dated = writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + clockAheadMs }));
+    return { writers: dated, standbys, lease: judgeLease({ writers, standbys }, nowMs) };
   };
   const first = await read(assumedAheadMs, inventory.writers ?? [], inventory.standbys ?? []);
   // A copy has no writer records, and a past state of the bucket does not change.

@@ -25,10 +25,19 @@ export {
   INVARIANT_IDS,
   INVARIANT_TEXTS,
   OFF_TEXTS,
-  TRUTH_TEXTS,
   TRUTHS,
   type InvariantId,
   type Invariants,
   type Truth,
 } from './invariants.ts';
+export {
+  HEALTH_LEVELS,
+  LEVEL_TEXTS,
+  OUTCOME_IDS,
+  OUTCOME_TEXTS,
+  worstLevel,
+  type HealthLevel,
+  type OutcomeId,
+  type Outcomes,
+} from './outcomes.ts';
 export { PROOF_WORDS } from './proof-words.ts';

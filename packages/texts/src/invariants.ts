@@ -19,13 +19,6 @@ export const INVARIANT_TEXTS = {
   alerts: { en: 'configured alerts are delivered', zh: '已配置的告警能够送达' },
 } satisfies Record<InvariantId, object>;
 
-export const TRUTH_TEXTS = {
-  yes: { en: 'OK', zh: '正常' },
-  no: { en: 'NOT OK', zh: '异常' },
-  unknown: { en: 'not checked', zh: '未检查' },
-  off: { en: 'off', zh: '未启用' },
-} satisfies Record<Truth | 'off', object>;
-
 /** The texts for checks that pass only because their feature is not configured. */
 export const OFF_TEXTS: Partial<typeof INVARIANT_TEXTS> = {
   keys: { en: 'the backups are not encrypted', zh: '备份未加密' },

@@ -28,7 +28,6 @@ import {
 import { durableState } from './durable-state.ts';
 import { firstPage } from './first-page.ts';
 import { failuresOfCopy, failuresOfFailedTask, readDestinations } from './read-destinations.ts';
-import { handoverReader } from './handover.ts';
 import { knownMirrors } from './known-mirrors.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { standingAttempt } from './standing-attempt.ts';
@@ -88,14 +87,11 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
     readable(mirrorReports(buses.bus).all(prefix)),
     readInstances(buses.bus),
   ]);
-  const readHandover = handoverReader(buses.bus);
   for (const spec of clusters) {
     const mirrors = knownMirrors(mirrorEntries, spec.name, Date.now());
     const status = await readClusterStatus(buses, spec);
-    const startedAt = status.owner === undefined ? await readHandover(spec) : undefined;
     statuses.push({
       ...status,
-      ...(startedAt && { startedAt }),
       ...(mirrors.length === 0 ? {} : { mirrors }),
       ...unableMachinesOf(spec.name, instances),
     });

@@ -11,7 +11,6 @@
  */
 export { LeaseTracker } from './leases/lease-tracker.ts';
 export type { LeaseSource } from './leases/lease-source.ts';
-export { forgetFirstStart } from './fleet/first-start.ts';
 export { watcherSettings } from './settings.ts';
 export { createCaptureMetrics } from './metrics.ts';
 export { createWatcherService } from './service.ts';

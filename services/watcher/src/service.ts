@@ -27,7 +27,6 @@ import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
 import { createRecordedRepositoryLease, type RecordedRepositoryLease } from './resume/cluster-recorder.ts';
 import { reportLeaseRefusal } from './fleet/report-lease-refusal.ts';
-import { FirstStart } from './fleet/first-start.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
@@ -108,13 +107,11 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
               jobSignal,
             );
           }
-          const firstStart = new FirstStart(spec.name, context);
           await contendForOwnership({
             key: createOwnerKey({
               bus: context.bus,
               cluster: spec.name,
               watcher,
-              start: firstStart,
               now: () => context.clock.now(),
               facts: () => captures.get(spec.name)?.facts(),
               leaseRefusal: () => repositoryLease.refusal,
@@ -151,7 +148,6 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
               expectCapture(metrics, spec.name);
               metrics.owned.set({ cluster: spec.name }, 1);
               metrics.watching.set({ cluster: spec.name }, 0);
-              void firstStart.save();
               try {
                 await capture.run(ownedSignal);
               } finally {
@@ -195,6 +191,7 @@ function createLeaseFactory(options: {
         logger: context.logger.child({ cluster: spec.name }),
         renewMs,
         isAlone,
+        isOneOff: settings.isOneOff,
       }),
     isLast: () => signal.aborted && isAlone(),
   };
@@ -287,7 +284,6 @@ function createOwnerKey(options: {
   bus: Bus;
   cluster: string;
   watcher: string;
-  start: FirstStart;
   now: () => number;
   /** Returns the status of the capture, which is stored in the cluster's ownership key at each renewal. */
   facts?: () => CaptureFacts | undefined;
@@ -295,28 +291,23 @@ function createOwnerKey(options: {
   /** Returns the ownership key that a dead watcher left behind. It is replaced only if its KV revision is unchanged. */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
-  const { bus, watcher, start, now, facts = () => undefined, abandoned = () => undefined } = options;
+  const { bus, watcher, now, facts = () => undefined, abandoned = () => undefined } = options;
   const bucket = owners(bus);
   const key = clusterKey(options.cluster);
   const since = new Date(now()).toISOString();
   const currentValue = (): Owner => {
     const capture = facts();
-    if (capture !== undefined) void start.note(capture);
     const leaseRefusal = options.leaseRefusal();
-    const startedAt = start.at && { startedAt: start.at };
     return {
       version: 1,
       watcher,
       since,
-      ...startedAt,
       ...(capture && { capture }),
       ...(leaseRefusal && { leaseRefusal }),
     };
   };
   return {
     async create() {
-      // A running capture gets here if its key has expired, for example during an outage of NATS. That is not a new start.
-      if (facts() === undefined) await start.read();
       const value = currentValue();
       const abandonedKey = abandoned();
       const takenRevision =

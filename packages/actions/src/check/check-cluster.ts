@@ -13,14 +13,15 @@ import {
   type StoreSpec,
   type WriterEntry,
 } from '@etcd-ops/core';
-import type { InvariantId, Invariants } from '@etcd-ops/texts';
+import type { InvariantId } from '@etcd-ops/texts';
 import {
   alarmPins,
   compareChain,
+  findProblems,
   judgeAbsence,
   judgeAccess,
   judgeCluster,
-  judgeHealth,
+  judgeFleet,
   liveHead,
   mostUrgentFirst,
   OUTAGE_IDS,
@@ -32,17 +33,23 @@ import {
   type AgeLimits,
   type BackupFacts,
   type EtcdAttempt,
+  type Health,
   type HealthFacts,
   type HealthProblem,
   type Lease,
-  type RepositoryContext,
 } from '@etcd-ops/health';
 import { tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { readHostRecovery } from '@etcd-ops/health/recovery';
 import { skip, type CheckFinding } from './check-finding.ts';
 import { checkOffsite, untestedDestinations, type OffsiteStore } from './check-offsite.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
-import { judgeBackups, judgeDeletions, unknownBackups, unreadableBackups } from './judge-backups.ts';
+import {
+  judgeBackups,
+  judgeDeletions,
+  unknownBackups,
+  unreadableBackups,
+  type BackupsContext,
+} from './judge-backups.ts';
 import { judgeEtcd, judgeUnseenEtcd } from './judge-etcd.ts';
 import { judgeStore, type StoreFacts } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
@@ -83,17 +90,17 @@ export interface CheckRequest {
   deletions: boolean;
   limits: AgeLimits;
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;
-  findHostProblems: (facts: HealthFacts & Pick<StoreReading, 'backups' | 'lease'>) => Promise<HealthProblem[]>;
+  findHostProblems: (
+    facts: Pick<HealthFacts, 'report' | 'members'> & Pick<StoreReading, 'backups' | 'lease'>,
+  ) => Promise<HealthProblem[]>;
   signal: AbortSignal;
   /** The results of the caller's own checks. */
   moreFindings?: readonly CheckFinding[] | undefined;
 }
 
-export interface CheckResult {
-  /** The result of each check. The exit code of the command follows from them. */
+export interface CheckResult extends Pick<Health, 'verdict' | 'outcomes' | 'problems' | 'invariants'> {
+  /** The result of each check. A failure sets the exit code of the command, before the verdict does. */
   findings: CheckFinding[];
-  problems: HealthProblem[];
-  invariants: Invariants;
   unconfigured: InvariantId[];
   /** The backups are encrypted, and no key was given. */
   lacksKey: boolean;
@@ -119,7 +126,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   // With --store-as-of, the bucket is read as it was in the past, which cannot be compared with the running etcd or the daemon.
   const isStoreCurrent = store.asOfMs === undefined;
   const remote = isStoreCurrent ? await readRemoteFacts(store, cluster, storeReading.writers ?? []) : {};
-  const { writerHead, alertedOutage } = remote;
+  const { alertedOutage } = remote;
   const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
   const services = isStoreCurrent ? await request.askReport(pins) : undefined;
   const report = services?.report;
@@ -127,7 +134,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const hasReportedOutage =
     report === undefined
       ? alertedOutage !== undefined
-      : judgeHealth({ report }, { nowMs: Date.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
+      : findProblems({ report }, { nowMs: Date.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
   const { endpoints = [], clusterId } = etcdFacts?.cluster.facts ?? {};
   const isOtherCluster =
     recordedCluster !== undefined && endpoints.some(({ status }) => status) && clusterId !== recordedCluster.clusterId;
@@ -135,45 +142,42 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const missingAccess = etcdFacts && judgeAccess(attempt, { lease, hasReportedOutage });
   // Without access, what etcd answered says nothing about its health, so it is not used.
   const members = missingAccess === undefined ? etcdFacts?.cluster : undefined;
+  // If the services sent no report, their state is read from the records that they have written to the store.
+  const needsRecords = report === undefined && isStoreCurrent;
+  const hostProblems = isStoreCurrent ? await request.findHostProblems({ report, members, backups, lease }) : [];
+  const absenceProblems = needsRecords ? judgeAbsence(services?.absent ?? { state: 'none' }, [lease]).problems : [];
+  const fleetProblems = services?.problems.length ? services.problems : absenceProblems;
+  const facts = {
+    ...remote,
+    report,
+    members,
+    backups,
+    compared: request.etcd && isStoreCurrent ? await compareChain(request.etcd, members, backups) : undefined,
+    recovery: isStoreCurrent ? await readHostRecovery(cluster, Date.now()) : undefined,
+    found: [...((needsRecords && remote.found) || []), ...hostProblems],
+    fleetProblems,
+  };
+  const options = { nowMs: Date.now(), limits };
+  const health = judgeCluster(facts, options);
   const etcdSkipped = skip(request.lacksEndpoints === true ? NO_ENDPOINTS : SKIPPED_BY_FLAG);
+  const ofEtcd = { live: members && liveHead(members), lease: remote.lease, current: health.outcomes.current };
   const findings = [
     ...(etcdFacts === undefined
       ? [etcdSkipped]
       : missingAccess === undefined
         ? judgeEtcd(etcdFacts)
         : judgeUnseenEtcd(missingAccess)),
-    ...(await checkStore(request, storeReading, {
-      live: members && liveHead(members),
-      writerHead,
-      isEtcdUnseen: missingAccess !== undefined,
-    })),
+    ...(await checkStore(request, storeReading, ofEtcd)),
     ...(await checkCopies(request, storeReading)),
     ...(request.moreFindings ?? []),
   ];
-  // If the services sent no report, their state is read from the records that they have written to the store.
-  const needsRecords = report === undefined && isStoreCurrent;
-  const hostProblems = isStoreCurrent ? await request.findHostProblems({ report, members, backups, lease }) : [];
-  const facts = {
-    report,
-    members,
-    backups,
-    compared: request.etcd && isStoreCurrent ? await compareChain(request.etcd, members, backups) : undefined,
-    writerHead,
-    alertedOutage,
-    recovery: isStoreCurrent ? await readHostRecovery(cluster, Date.now()) : undefined,
-    found: [...((needsRecords && remote.found) || []), ...hostProblems],
-  };
-  // The findings above are the results of single probes. The problems below are judged from all observations together.
-  const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
-  // `check` also serves repositories of one-off backups, which need no daemon. So `acceptsUnused` is set.
-  const absenceProblems = needsRecords
-    ? judgeAbsence(services?.absent ?? { state: 'none' }, [lease], { acceptsUnused: true }).problems
-    : [];
-  const serviceProblems = services?.problems.length ? services.problems : absenceProblems;
+  const whole = judgeFleet([...fleetProblems, ...probeProblems(findings, health.problems)], [health], options);
   return {
     findings,
-    problems: mostUrgentFirst([...problems, ...serviceProblems, ...probeProblems(findings, problems)]),
-    invariants,
+    verdict: whole.verdict,
+    outcomes: health.outcomes,
+    problems: mostUrgentFirst([...health.problems, ...whole.problems]),
+    invariants: health.invariants,
     unconfigured: unconfigured(facts),
     lacksKey: request.identities === undefined && !(backups instanceof EtcdOpsError) && backups.sealed !== undefined,
   };
@@ -223,13 +227,11 @@ async function readStore(request: CheckRequest): Promise<StoreReading> {
 async function checkStore(
   { cluster, store, changes, limits, deletions, isWorkstation, signal }: CheckRequest,
   { probed, backups, inventory }: StoreReading,
-  { isEtcdUnseen, ...ofEtcd }: Pick<RepositoryContext, 'live' | 'writerHead'> & { isEtcdUnseen: boolean },
+  ofEtcd: Pick<BackupsContext, 'live' | 'lease' | 'current'>,
 ): Promise<CheckFinding[]> {
   if (probed.list !== true) return [...judgeStore(probed), unknownBackups()];
   const nowMs = Date.now();
   const isRead = !(backups instanceof EtcdOpsError);
-  // If etcd or the test write may be skipped although the user did not ask for that, unreadable backups must fail the check.
-  const judgeUnreadBackups = isEtcdUnseen || isWorkstation ? unreadableBackups : unknownBackups;
   const bucket = probed.bucket instanceof Error ? undefined : probed.bucket;
   const scope = { cluster, nowMs, sinceMs: changes?.sinceMs, bucket, signal };
   const records = deletions ? await readRetentionRecords(store, cluster, { signal }) : undefined;
@@ -239,7 +241,7 @@ async function checkStore(
       isReader: isWorkstation,
       newestFullBytes: isRead ? backups.newestFull?.bytes : undefined,
     }),
-    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [judgeUnreadBackups(backups)]),
+    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [unreadableBackups(backups)]),
     ...(changes === undefined ? [] : judgeChanges(await readVersionsView(store, scope))),
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),

@@ -1,6 +1,6 @@
 import { type ErrorCode, type EtcdOpsError, renderOn, type Remedy } from '@etcd-ops/core';
 import { accidentId } from '@etcd-ops/undo/deletions';
-import { formatCount, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
+import { formatCount, formatSpan, formatTime, type HealthLevel, type LocalizedText } from '@etcd-ops/texts';
 import {
   credibleAgeMs,
   judgeRepository,
@@ -12,6 +12,11 @@ import {
   type RepositoryContext,
 } from '@etcd-ops/health';
 import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+
+export interface BackupsContext extends RepositoryContext {
+  /** The level of the outcome "the backups are current". */
+  current?: HealthLevel;
+}
 
 /** The subjects that `check` reports about the backups, by finding id, in the order of the report. */
 const SUBJECTS = {
@@ -50,7 +55,7 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
  * Returns the results of `etcd-ops check` for the backups, grouped by the topics in `SUBJECTS`. Each problem of a topic becomes a warning
  * or a failure. For a topic without problems, the result says what was observed, such as the age of the newest full snapshot.
  */
-export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
+export function judgeBackups(facts: BackupFacts, context: BackupsContext): CheckFinding[] {
   // An old or missing test restore affects the exit code only if the user has specified a maximum age for test restores.
   const isReported = ({ id }: HealthProblem): boolean =>
     id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;
@@ -91,7 +96,7 @@ interface Observation {
 
 /** The observation for each topic. They are called only if there is a full snapshot. Undefined means that the topic is left out. */
 const OBSERVATIONS: Partial<
-  Record<FindingId, (facts: BackupFacts, context: RepositoryContext) => Observation | undefined>
+  Record<FindingId, (facts: BackupFacts, context: BackupsContext) => Observation | undefined>
 > = {
   'backup.full': ({ newestFull }, { nowMs }) => {
     const { key, revision, timeMs } = newestFull!;
@@ -102,7 +107,7 @@ const OBSERVATIONS: Partial<
     return { level: ok, why };
   },
 
-  'backup.end': ({ end }, { nowMs, live }) => {
+  'backup.end': ({ end }, { nowMs, live, current }) => {
     if (end === undefined) return { level: skip, why: { en: 'nothing can be restored', zh: '没有可恢复的内容' } };
     const upTo = {
       en: `up to revision ${formatCount(end.revision)}`,
@@ -120,7 +125,7 @@ const OBSERVATIONS: Partial<
       en: `${upTo.en}, captured ${en}${revisionsAhead === undefined ? '' : `; etcd is ${revisionsAhead} revisions ahead`}`,
       zh: `${upTo.zh}，捕获时间：${zh}${revisionsAhead === undefined ? '' : `；etcd 已多出 ${revisionsAhead} 个 revision`}`,
     };
-    return { level: ok, why };
+    return { level: current === 'warning' || current === 'critical' ? warnBehind : ok, why };
   },
 
   'backup.whole': () => ({ level: ok, why: { en: 'no gaps', zh: '没有缺口' } }),
@@ -179,6 +184,16 @@ const OBSERVATIONS: Partial<
   },
 };
 
+const warnBehind: Observation['level'] = (facts) =>
+  warn({
+    ...facts,
+    remedy: (say) => ({
+      en: `${say.command('status')} shows why the backups may be behind.`,
+      zh: `${say.command('status')} 会说明备份可能落后的原因。`,
+    }),
+    code: 'BACKUP_STALE',
+  });
+
 const warnUntested: Observation['level'] = (facts) =>
   warn({
     ...facts,
@@ -194,16 +209,11 @@ function ago(ageMs: number | undefined): LocalizedText {
   return { en: `${formatSpan(ageMs, 'en')} ago`, zh: `${formatSpan(ageMs, 'zh')}前` };
 }
 
-/** Returns the finding for backups that cannot be read. `error` is left out if another finding reports it. */
-export function unknownBackups(error?: EtcdOpsError): CheckFinding {
-  const why =
-    error === undefined
-      ? { en: 'unknown', zh: '未知' }
-      : { en: `the backups cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
-  return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
+/** Returns the finding for the backups in a store that cannot be listed, which another finding reports. */
+export function unknownBackups(): CheckFinding {
+  return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why: { en: 'unknown', zh: '未知' } });
 }
 
-/** Like `unknownBackups`, but fails the check. */
 export function unreadableBackups(error: EtcdOpsError): CheckFinding {
   return fail({ ...findingOfFailure(error), id: 'backup.full', what: unknownBackups().what });
 }

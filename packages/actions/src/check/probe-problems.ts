@@ -45,7 +45,8 @@ export function probeProblems(findings: readonly CheckFinding[], problems: reado
     // The quorum check fails too if an endpoint is unusable, and the endpoint's finding already gives the cause.
     const isRepeated = check === 'etcd.quorum' && hasUnusableEndpoint;
     // Only warnings and failures have a remedy.
-    if (remedy === undefined || isExplained || isRepeated || isOnlyHint(finding)) return [];
+    // A late backup only repeats the outcome, which always has its own problem.
+    if (remedy === undefined || isExplained || check === 'backup.end' || isRepeated || isOnlyHint(finding)) return [];
     const message = {
       en: `The check of "${what.en}" found: ${why.en.replace(/\.$/, '')}.`,
       zh: `“${what.zh}”检查发现：${why.zh.replace(/。$/, '')}。`,

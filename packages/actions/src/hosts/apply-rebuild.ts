@@ -48,13 +48,15 @@ const SWAP = 'swap "$data/$token" "$token"';
 export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Promise<HostsResult> {
   await using scratch = await makeScratch(context.tempDir);
   const { hosts, steps, request } = plan;
-  const record = { ...plan.record, ssh: [...request.ssh] };
+  const record = { beganAt: new Date().toISOString(), ...plan.record, ssh: [...request.ssh] };
   // The serial number grows with each step, so that a later run can tell which host has the newest record.
   const recordAt = (step: StepName | 'done'): HostRecord => ({
     ...record,
     step,
     serial: record.serial + 1 + [...steps, 'done'].indexOf(step),
     updatedAt: new Date().toISOString(),
+    // An undo starts from the record of a finished recovery, and has its own beginning.
+    ...(step === 'done' && { beganAt: undefined }),
   });
   const run = {
     plan,

@@ -7,7 +7,7 @@ import {
   type AssessedMember,
   type Assessment,
 } from '@etcd-ops/health/members';
-import { describeProblem, judgeHealth, lowestQuota } from '@etcd-ops/health';
+import { describeProblem, judgeCluster, lowestQuota } from '@etcd-ops/health';
 import type { ClusterMember, LiveMembers } from './schemas/live-admin.ts';
 
 /**
@@ -21,7 +21,7 @@ export async function liveMembers(access: EtcdAccess, flags: readonly string[]):
 /** Converts a health assessment for the console's members page. `flags` are added to the suggested commands. */
 export function describeMembers(cluster: Assessment, flags: readonly string[] = []): LiveMembers {
   const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
-  const problems = judgeHealth({ members: cluster }, { nowMs: cluster.facts.atMs });
+  const { problems } = judgeCluster({ members: cluster }, { nowMs: cluster.facts.atMs });
   const inWords = (language: Language) => problems.map((one) => describeProblem(one, { language, flags: () => flags }));
   return {
     problems: { en: inWords('en'), zh: inWords('zh') },

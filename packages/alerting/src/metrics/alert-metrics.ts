@@ -2,7 +2,7 @@ import { ALARM_SUBJECTS, DISPATCHED_KINDS } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
 import { PROBLEM_IDS } from '@etcd-ops/health';
 import type { Metrics } from '@etcd-ops/service-kit';
-import { INVARIANT_IDS } from '@etcd-ops/texts';
+import { INVARIANT_IDS, OUTCOME_IDS } from '@etcd-ops/texts';
 
 export const STORED_KINDS = ['full', 'delta'] as const;
 export const START_CAUSES = ['first', 'fork', 'gap', 'resume', 'caught-up'] as const;
@@ -15,6 +15,12 @@ export type HistoryMetrics = ReturnType<typeof createHistoryMetrics>;
 export function createProblemMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   return {
+    outcome: metrics.gauge({
+      name: 'outcome',
+      help: 'The level of each outcome: 0 good, 1 unknown, 2 warning, 3 critical. The series without a cluster name is about etcd-ops itself. It is 3 if etcd-ops has forgotten a cluster, or has been unable to judge its clusters for 4.5 minutes.',
+      labels: { ...labels, outcome: OUTCOME_IDS },
+      zeros: 'expected',
+    }),
     problem: metrics.gauge({
       name: 'problem',
       help: '1 for each problem that `status` shows. If a problem concerns etcd-ops itself and not one cluster, its series has no cluster name.',

@@ -11,7 +11,7 @@ import {
   type TaskResult,
   type TaskSummary,
 } from '@etcd-ops/bus';
-import { describeProblem, failedTaskProblem, type HealthProblem } from '@etcd-ops/health';
+import { describeProblem, failedTaskProblem, judgeProblem, type HealthProblem } from '@etcd-ops/health';
 import { tryParseJson } from '@etcd-ops/core';
 import { formatTime, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
 import { alertKey } from '../problems/causes.ts';
@@ -134,7 +134,7 @@ function eventOfStart(
       en: `${en} etcd had compacted up to revision ${compacted}.`,
       zh: `${zh}etcd 已压缩至 revision ${compacted}。`,
     };
-    const problem: HealthProblem = { id: 'gap', facts: { count: 1, after: after ?? 0, before: revision } };
+    const problem: HealthProblem = { id: 'gap', facts: { count: 1, after: after ?? 0, before: revision, endedAt: base.at } };
     return [{ ...base, id, what: 'gap', text: compacted === undefined ? { en, zh } : withCompaction, problem }];
   }
   if (cause !== 'fork') return [];
@@ -176,8 +176,9 @@ export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording
   const { cluster } = event;
   const head = text[wording.language];
   if (problem === undefined) return { ...event, text: withCommandPrefix(head).slice(0, TEXT_LENGTH_MAX) };
-  const { id, command, manual, severity, message } = describeProblem(problem, { ...wording, cluster });
-  const fullText = withCommandPrefix(`${head} ${renderProblem(problem, cluster, wording)}`).slice(0, TEXT_LENGTH_MAX);
+  const judged = judgeProblem(problem, Date.parse(event.at));
+  const { id, command, manual, severity, message } = describeProblem(judged, { ...wording, cluster });
+  const fullText = withCommandPrefix(`${head} ${renderProblem(judged, cluster, wording)}`).slice(0, TEXT_LENGTH_MAX);
   const alertFields = isUserRequest(event) ? {} : ({ key: alertKey({ cluster, problem }), state: 'open' } as const);
   return { ...event, text: fullText, problem: { id, command, manual, severity, message, ...alertFields } };
 }

@@ -10,6 +10,7 @@ import {
   readBatch,
   type Bus,
 } from '@etcd-ops/bus';
+import { judgeProblem } from '@etcd-ops/health';
 import { retry, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { ProblemMonitor } from '../problems/problem-monitor.ts';
 import { EVENTS_MAX } from './channel-queue.ts';
@@ -130,7 +131,9 @@ async function send(
 ): Promise<Promise<void>[]> {
   const wanted = new Set<string>(eventsWanted(settings));
   const findingsOf = (event: LocalizedEvent) =>
-    event.problem === undefined || isUserRequest(event) ? [] : [{ cluster: event.cluster, problem: event.problem }];
+    event.problem === undefined || isUserRequest(event)
+      ? []
+      : [{ cluster: event.cluster, problem: judgeProblem(event.problem, Date.parse(event.at)) }];
   // A task failure is not sent if an alert already reports its cause.
   const isCovered = (event: LocalizedEvent): boolean =>
     event.what === 'failure' && findingsOf(event).some((finding) => monitor.covers(finding));

@@ -1,4 +1,4 @@
-import { describeProblem, type HealthProblem } from '@etcd-ops/health';
+import { describeProblem, type JudgedProblem } from '@etcd-ops/health';
 import { shellLine, type Language } from '@etcd-ops/texts';
 
 export const TEXT_LENGTH_MAX = 4_096;
@@ -16,7 +16,7 @@ export interface Wording extends CommandContext {
 }
 
 /** Renders a problem for a notification: message, advice, command and runbook. The command has its own line, so that it can be copied. */
-export function renderProblem(problem: HealthProblem, cluster: string | undefined, wording: Wording): string {
+export function renderProblem(problem: JudgedProblem, cluster: string | undefined, wording: Wording): string {
   const { message, advice, command, manual } = describeProblem(problem, { ...wording, cluster });
   return {
     en: `${message} ${advice}\n${shellLine(command)}\nManual: ${manual}`,

@@ -1,8 +1,7 @@
-import { UNSTORED_MS, type HealthProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
-import { alertKey, hasWorsened, inhibitingKeys, pendingMs, OUTAGE_IDS } from './causes.ts';
+import { alertKey, hasWorsened, inhibitingKeys, inhibits, pendingMs, OUTAGE_IDS } from './causes.ts';
 import { FlapDetector } from './flapping.ts';
-import { exceeds, alertScope, problemScope, type Scope } from './impact.ts';
+import { compareScopes, exceeds, alertScope, problemScope, type Scope } from './impact.ts';
 import type { Finding, Observation } from './observation.ts';
 
 /** An alert is resolved once its problem has been absent for this long. If the problem returns sooner, the alert keeps firing. */
@@ -14,7 +13,6 @@ const REDUCED_MS = 300_000;
  * wall clock and the monotonic clock. Smaller changes occur simply because the two clocks are read one after the other.
  */
 const CLOCK_STEP_MS_MIN = 1_000;
-const CLOCK_STEPS_KEPT = 8;
 
 /** A pending or firing alert, with the times at which its problem was first and last observed. */
 export interface ActiveAlert extends Finding {
@@ -37,8 +35,6 @@ export class AlertTracker {
   #observedAtMs = 0;
   /** How far the wall clock was ahead of the monotonic clock at the last observation. */
   #wallAheadMs: number | undefined;
-  /** The most recent jumps of the wall clock. A timestamp below a jump's `toMs` was taken before that jump. */
-  #clockSteps: { stepMs: number; toMs: number }[] = [];
 
   /**
    * Shifts the recorded times when the wall clock is stepped, so that a step neither fires nor delays an alert. The tracker records
@@ -48,7 +44,6 @@ export class AlertTracker {
     const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
     this.#wallAheadMs = wallAheadMs;
     if (Math.abs(stepMs) < CLOCK_STEP_MS_MIN) return;
-    this.#clockSteps = [...this.#clockSteps, { stepMs, toMs: this.#observedAtMs + stepMs }].slice(-CLOCK_STEPS_KEPT);
     for (const active of this.#active.values()) {
       active.firstMs += stepMs;
       active.lastMs += stepMs;
@@ -84,39 +79,26 @@ export class AlertTracker {
     this.#absentSinceMs = new Map(absent.map(({ key }) => [key, this.#absentSinceMs.get(key) ?? nowMs]));
     const isInhibited = (finding: Finding): boolean =>
       finding.isExpected === true ||
-      this.#isLateByStep(finding.problem) ||
-      inhibitingKeys(finding).some((key) => present.has(key) || firing.has(key));
+      inhibitingKeys(finding).some((key) =>
+        [...(present.get(key) ?? []).map(({ problem }) => problem), firing.get(key) ?? []]
+          .flat()
+          .some((cause) => inhibits(cause, finding.problem)),
+      );
     // An alert is suppressed while another alert reports its cause. Its wait before firing begins only when that cause is resolved.
     for (const active of this.#active.values()) if (isInhibited(active)) active.firstMs = nowMs;
     this.#noteFlapping(this.present().filter((active) => !isInhibited(active)));
-  }
-
-  /**
-   * Returns whether backups only look late because the wall clock has jumped. A new daemon uploads nothing while it waits to take over from
-   * the previous daemon, and a jump of the clock makes that pause look long.
-   */
-  #isLateByStep(problem: HealthProblem): boolean {
-    if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
-    const storedMs = Date.parse(problem.since ?? '');
-    // Shift the time of the last upload by each step that came after it, and check whether the backups are then still late.
-    const correctedMs = this.#clockSteps.reduce(
-      (ms, { stepMs, toMs }) => (ms < toMs ? Math.min(ms + stepMs, toMs) : ms),
-      storedMs,
-    );
-    return correctedMs > storedMs && this.#observedAtMs - correctedMs <= UNSTORED_MS;
   }
 
   #notePresent(key: string, findings: readonly Finding[]): void {
     const nowMs = this.#observedAtMs;
     const worst = findings
       .map((finding) => ({ ...finding, scope: problemScope(finding.problem) }))
-      .reduce((left, right) => (right.scope.impact > left.scope.impact ? right : left));
+      .reduce((left, right) => (compareScopes(right.scope, left.scope) > 0 ? right : left));
     const { problem, scope } = worst;
     const [previous, firingAlert] = [this.#active.get(key), this.#firing.get(key)];
     // An alert fires only after its problem has lasted for some time. Restart that wait if the problem has become more or less severe than
     // its alert reported.
-    const impactTrend = ({ impact }: Scope): number =>
-      firingAlert ? Math.sign(impact - alertScope(firingAlert).impact) : 0;
+    const impactTrend = (one: Scope): number => (firingAlert ? Math.sign(compareScopes(one, alertScope(firingAlert))) : 0);
     // Also restart the wait if different members are affected, because a rolling restart takes down one member after the other.
     const isUnchanged =
       previous?.scope.extent.join() === scope.extent.join() && impactTrend(previous.scope) === impactTrend(scope);

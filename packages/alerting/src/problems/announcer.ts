@@ -7,8 +7,8 @@ import type { PagedEvent } from '../notify/pagerduty-events.ts';
 import type { ChannelKinds, Sender } from '../notify/sender.ts';
 import type { Wording } from '../notify/wording.ts';
 import { groupForChat } from './alert-groups.ts';
-import { alertKey, inhibitingKeys, isOutage } from './causes.ts';
-import { exceeds, alertScope, problemScope, type Scope } from './impact.ts';
+import { alertKey, inhibitingKeys, inhibits, isOutage } from './causes.ts';
+import { compareScopes, exceeds, alertScope, problemScope, type Scope } from './impact.ts';
 import { assignIncidents, groupForPager, incidentsOf, withIncidentOfEvent } from './incidents.ts';
 import type { Changes, NotificationLog } from './notification-log.ts';
 import type { Finding, Observation } from './observation.ts';
@@ -162,7 +162,7 @@ export class Announcer {
    */
   #reportedTo(key: string, scope: Scope): readonly string[] {
     const reported = this.#reported.get(key);
-    return reported === undefined || scope.impact > reported.scope.impact ? [] : reported.channels;
+    return reported === undefined || compareScopes(scope, reported.scope) > 0 ? [] : reported.channels;
   }
 
   #sentTo(alert: LoggedAlert): string[] {
@@ -184,7 +184,8 @@ export class Announcer {
       const firesWithGroup = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
       if (!(isLast || reportedChannels.length > 0 || firesWithGroup || isDueToFire(active))) continue;
       // Skip an alert if the alert for its cause is already firing. Another sending process may have logged that alert just now.
-      if (reportedChannels.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
+      const isInhibited = causes.some((cause) => isFiring(alerts.get(cause)) && inhibits(alerts.get(cause)!, active.scope));
+      if (reportedChannels.length === 0 && isInhibited) continue;
       fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reportedChannels] });
     }
     const hasPager = Object.values(this.#kinds).includes('pager');

@@ -1,4 +1,4 @@
-import { failureClassOf, OUTAGE_IDS, ruleOf, type HealthProblem } from '@etcd-ops/health';
+import { failureClassOf, OUTAGE_IDS, ruleOf, type HealthProblem, type JudgedProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Finding } from './observation.ts';
 
@@ -37,8 +37,8 @@ export function isOutage(problem: HealthProblem): boolean {
 }
 
 /** Returns how long an alert is pending before it fires, like `for` in a rule of Prometheus. */
-export function pendingMs(problem: HealthProblem): number {
-  return ruleOf(problem).delayMs;
+export function pendingMs(problem: JudgedProblem): number {
+  return problem.isOverdue === true ? 0 : ruleOf(problem).delayMs;
 }
 
 export function causeKey(cluster: string | undefined, cause: string): string {
@@ -50,7 +50,7 @@ export function causeKey(cluster: string | undefined, cause: string): string {
  * the rule for this kind of problem. The rule's `group` joins related kinds of problem into one alert. The rule's `per` names a field of
  * the problem, such as `destination`. The value of that field is the subject, so each value gets a separate alert.
  */
-export function alertKey({ cluster, problem }: Finding): string {
+export function alertKey({ cluster, problem }: { cluster?: string | undefined; problem: HealthProblem }): string {
   const { group = problem.id, per } = ruleOf(problem);
   const facts = problem.facts as Record<string, string | undefined> & { failure?: { of?: string } };
   // With `per: 'task'`, the subject is the kind of task that failed.
@@ -65,6 +65,11 @@ export function extentOf(problem: HealthProblem): string[] {
   // The rule's `extent` names a field of the problem, whose value is one item or a list.
   const facts = { ...problem.facts, since: problem.since } as Record<string, unknown>;
   return [facts[extent] ?? []].flat().map(String);
+}
+
+/** Returns whether the alert of a cause may stand in for that of its consequence. A warning never mutes a page. */
+export function inhibits(cause: Pick<JudgedProblem, 'severity'>, consequence: Pick<JudgedProblem, 'severity'>): boolean {
+  return cause.severity === 'critical' || consequence.severity === 'warning';
 }
 
 /** Returns the keys of the alerts that inhibit the alert for this problem. Each of them reports a possible cause of this problem. */

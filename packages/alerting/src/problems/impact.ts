@@ -1,9 +1,10 @@
-import type { HealthProblem } from '@etcd-ops/health';
+import type { HealthProblem, JudgedProblem } from '@etcd-ops/health';
 import type { LoggedAlert } from '@etcd-ops/bus';
 import { extentOf } from './causes.ts';
 
 /** How severe a problem is, and what it affects. Two scopes can be compared only if they belong to the same alert. */
 export interface Scope {
+  severity: JudgedProblem['severity'];
   impact: number;
   /** What is affected, such as the names of the members that are down. */
   extent: string[];
@@ -22,20 +23,23 @@ const IMPACTS: Record<string, number> = {
   'disk-full': 1,
 } satisfies Partial<Record<HealthProblem['id'], number>>;
 
-export function problemScope(problem: HealthProblem): Scope {
+export function problemScope(problem: JudgedProblem): Scope {
   const storesNothing = problem.id === 'backup-fails' && problem.facts.failure.of === 'delta';
-  return { impact: IMPACTS[storesNothing ? 'not-stored' : problem.id] ?? 0, extent: extentOf(problem) };
+  const impact = IMPACTS[storesNothing ? 'not-stored' : problem.id] ?? 0;
+  return { severity: problem.severity, impact, extent: extentOf(problem) };
 }
 
-/**
- * Returns the severity (`impact`) and extent with which an alert was logged. Schedulers up to version 0.5 recorded no `impact`, so for
- * their alerts it is derived from the problem's id.
- */
-export function alertScope({ id, impact = IMPACTS[id] ?? 0, extent }: LoggedAlert): Scope {
-  return { impact, extent };
+/** Returns the scope with which an alert was logged. */
+export function alertScope({ severity, impact = 0, extent }: LoggedAlert): Scope {
+  return { severity, impact, extent };
+}
+
+/** Orders two scopes by their severity, and then by their impact. */
+export function compareScopes(left: Scope, right: Scope): number {
+  return Number(left.severity === 'critical') - Number(right.severity === 'critical') || left.impact - right.impact;
 }
 
 /** Returns whether a problem has become worse or has spread, in which case its alert is sent again. */
 export function exceeds(scope: Scope, other: Scope): boolean {
-  return scope.impact > other.impact || scope.extent.some((part) => !other.extent.includes(part));
+  return compareScopes(scope, other) > 0 || scope.extent.some((part) => !other.extent.includes(part));
 }

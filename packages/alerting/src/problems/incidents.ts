@@ -3,7 +3,7 @@
 // alert that becomes worse gets a new key, which pages again.
 import type { LoggedAlert } from '@etcd-ops/bus';
 import type { Incidents } from '../notify/pagerduty-events.ts';
-import { alertScope } from './impact.ts';
+import { alertScope, compareScopes } from './impact.ts';
 
 /** How many earlier incident keys an alert keeps. Each message resolves those incidents again, in case a resolve event was lost. */
 const KEYS_KEPT = 5;
@@ -39,13 +39,13 @@ function chooseIncidentKey(
   earlier: LoggedAlert | undefined,
   worst: LoggedAlert | undefined,
 ): string {
-  const { key, group, beganAt, impact, extent, sentTo } = alert;
+  const { key, group, beganAt, severity, impact, extent, sentTo } = alert;
   // A notification about a failed task may already have opened an incident under this alert's key. If so, reuse that incident.
   if (sentTo.length > 0) return key;
   // Join the incident of the group's most severe alert, unless this alert is worse.
   if (worst !== undefined && worst.key !== key && compareSeverity(alert, worst) <= 0) return currentIncident(worst);
   // The alert was already firing and has become worse, so it gets a new key, which pages again.
-  if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;
+  if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${severity} ${impact} ${extent.length}`;
   // The alert's key is included, because the group's key alone would be the same in other installations that use the same store.
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
 }
@@ -78,6 +78,5 @@ function currentIncident(alert: LoggedAlert): string {
 }
 
 function compareSeverity(left: LoggedAlert, right: LoggedAlert): number {
-  const bySeverity = Number(left.severity === 'critical') - Number(right.severity === 'critical');
-  return bySeverity || alertScope(left).impact - alertScope(right).impact;
+  return compareScopes(alertScope(left), alertScope(right));
 }

@@ -2,7 +2,6 @@ import { describeClusters, describeProblem } from '@etcd-ops/health';
 import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
 import { formatTime, type Language, withCommandPrefix } from '@etcd-ops/texts';
 import { TEXT_LENGTH_MAX, renderProblem, type Wording } from '../notify/wording.ts';
-import { OUTAGE_IDS } from './causes.ts';
 import type { ActiveAlert } from './alert-tracker.ts';
 
 type EventType = NotifiedEvent['what'];
@@ -19,15 +18,12 @@ const FLAPPING = {
 /** Builds the entry of the notification log for an alert that begins to fire. */
 export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAlert {
   const { key, cluster, group, problem, scope, firstMs, flappingSinceMs } = active;
-  const { id, severity, message, command, manual } = describeProblem(problem, { ...wording, cluster });
+  const { id, message, command, manual } = describeProblem(problem, { ...wording, cluster });
   return {
     key,
     ...(cluster === undefined ? {} : { cluster }),
     ...(group && { group }),
     id,
-    // Every etcd outage is sent as critical, including one where it is only unknown whether etcd has a quorum. Changes are not captured
-    // during any outage, and no separate alert reports that.
-    severity: OUTAGE_IDS.includes(id) ? 'critical' : severity,
     message: message.slice(0, MESSAGE_LENGTH_MAX),
     command,
     manual,

@@ -1,8 +1,8 @@
 /**
  * Reports the problems that `status` shows through notifications, a heartbeat and a metric. It uses the terms of Prometheus alerting.
  *
- * 1. An *observation* is the result of `judgeCluster` for all clusters (observation.ts). The metrics show each observation without delay.
- *    The heartbeat is called only right after an observation that has listed the stores and whose health checks have passed.
+ * 1. An *observation* is the result of `judgeCluster` for the facts of a *survey* of all clusters. The metrics show it without delay. The
+ *    heartbeat is called only right after an observation that has listed the stores, and has found every cluster protected.
  * 2. Problems with the same cause form one alert. An alert is *pending* at first, so that a restart sends no notification (causes.ts,
  *    alert-tracker.ts).
  * 3. If the problem persists, the alert is *firing*, and gets an entry in the *notification log*. The announcer claims the entry, sends the
@@ -20,10 +20,10 @@
  * - An alert is recorded before it is sent, so after a crash it is repeated with the same id.
  * - Nothing is evaluated unless a receiver or a heartbeat is configured, or the metrics are scraped.
  */
-import { kindOf, ruleOf } from '@etcd-ops/health';
+import type { Health, LastStored } from '@etcd-ops/health';
 import { describeError, isStoreOutageCode, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { INVARIANT_IDS } from '@etcd-ops/texts';
+import { HEALTH_LEVELS, INVARIANT_IDS, OUTCOME_IDS, worstLevel } from '@etcd-ops/texts';
 import { createHistoryMetrics, createProblemMetrics } from '../metrics/alert-metrics.ts';
 import { forgetLastStored, noteLastStored } from '../metrics/repository-metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
@@ -32,7 +32,8 @@ import { Sender } from '../notify/sender.ts';
 import type { CommandContext, Wording } from '../notify/wording.ts';
 import { Announcer } from './announcer.ts';
 import type { NotificationLog } from './notification-log.ts';
-import { partialObservation, type Finding, type Observation } from './observation.ts';
+import { partialObservation, SurveyJudge, type Finding, type Observation } from './observation.ts';
+import type { Survey } from './survey.ts';
 
 /** The pause between two observations. It grows by `each` per cluster, because an observation reads the state of every cluster. */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
@@ -51,12 +52,16 @@ const SCRAPE_WAIT_MS = 2_000;
 const RETRY_WAIT_MS = 900_000;
 
 /** What a standby reads from the repository for its metrics. */
-export type StandbyReading = Pick<Observation, 'invariants' | 'lastStored'>;
+interface StandbyReading {
+  cluster: string;
+  health: Health;
+  lastStored: LastStored | undefined;
+}
 
 export interface MonitorOptions {
   settings: Notifications | undefined;
-  /** Observes the health of all clusters. With `confirm`, the stores are listed first. */
-  observe: (confirm?: true) => Promise<Observation>;
+  /** Gathers the facts about all clusters. With `confirm`, the stores are listed first. */
+  survey: (confirm?: true) => Promise<Survey>;
   /** Returns a value that changes each time this process becomes the active sender, or undefined while another process is the sender. */
   term: () => unknown;
   notificationLog: NotificationLog;
@@ -76,6 +81,7 @@ export class ProblemMonitor {
   readonly #options: MonitorOptions;
   readonly #announcer: Announcer | undefined;
   readonly #started: { wallMs: number; monotonicMs: number };
+  readonly #judge = new SurveyJudge();
   #latest = partialObservation([]);
   #observedAtMs = -Infinity;
   #observing: Promise<void> | undefined;
@@ -121,43 +127,49 @@ export class ProblemMonitor {
   }
 
   /**
-   * Serves the metrics of problems, invariants and the last backups, and counts notifications. Returns a function that stops serving these
+   * Serves the metrics of outcomes, problems and the last backups, and counts notifications. Returns a function that stops serving these
    * metrics.
-   * @param readAsStandby Reads the repository on a standby, whose observations contain only problems.
+   * @param readAsStandby Reads the repository on a standby, whose own observations do not.
    */
   addTo(metrics: Metrics, readAsStandby?: () => Promise<StandbyReading | undefined>): () => void {
     const historyGauges = createHistoryMetrics(metrics);
-    const { problem: problemGauge, invariant: invariantGauge, notifications } = createProblemMetrics(metrics);
+    const { notifications, ...gauges } = createProblemMetrics(metrics);
     this.sender?.countIn(notifications);
     return metrics.onScrape(async () => {
       const { clock } = this.#options;
-      let standbyReading: StandbyReading | undefined;
+      let standbyReading = undefined as StandbyReading | undefined;
       const readings = Promise.all([
         monotonicMs(clock) >= this.#nextObservationMs ? this.#observe() : undefined,
         readAsStandby?.().then((reading) => (standbyReading = reading)),
       ]);
       await withTimeout(readings, stretched(SCRAPE_WAIT_MS), { clock });
-      const { invariants, findings, lastStored = standbyReading?.lastStored } = this.#latest;
+      const { findings, lastStored = [] } = this.#latest;
       if (readAsStandby !== undefined) forgetLastStored(historyGauges);
-      for (const [cluster, last] of lastStored ?? []) noteLastStored(historyGauges, cluster, last);
-      invariantGauge.reset();
-      // A standby may have read the repository minutes ago. If a problem was observed since then, trust the problem over that old data.
-      const trustsStandbyReading = findings.every(({ problem }) =>
-        ['disk-low', 'etcd-disk-low', 'nats-set-aside', 'state-not-moved'].includes(problem.id),
-      );
-      const standbyInvariants = trustsStandbyReading ? standbyReading?.invariants : undefined;
-      for (const [cluster, states] of invariants ?? standbyInvariants ?? []) {
+      for (const [cluster, last] of lastStored) noteLastStored(historyGauges, cluster, last);
+      const health = new Map<string, Pick<Health, 'outcomes' | 'invariants'>>(this.#latest.health);
+      if (standbyReading !== undefined) {
+        const { cluster, lastStored: last } = standbyReading;
+        if (last !== undefined) noteLastStored(historyGauges, cluster, last);
+        health.set(cluster, withNewerProblems(standbyReading.health, this.#latest.health?.get(cluster)));
+      }
+      for (const gauge of Object.values(gauges)) gauge.reset();
+      for (const [cluster, { outcomes, invariants }] of health) {
+        for (const outcome of OUTCOME_IDS) {
+          gauges.outcome.set({ cluster, outcome }, HEALTH_LEVELS.indexOf(outcomes[outcome]));
+        }
         for (const id of INVARIANT_IDS) {
-          if (states[id] !== 'unknown') invariantGauge.set({ cluster, id }, Number(states[id] === 'yes'));
+          if (invariants[id] !== 'unknown') gauges.invariant.set({ cluster, id }, Number(invariants[id] === 'yes'));
         }
       }
-      problemGauge.reset();
       for (const { cluster = '', problem } of findings) {
-        problemGauge.set({ cluster, id: problem.id, severity: kindOf(problem.id).severity }, 1);
-        const { breaks } = ruleOf(problem);
-        // `breaks` is the invariant that this kind of problem violates.
-        if (breaks !== undefined && cluster !== '') invariantGauge.set({ cluster, id: breaks }, 0);
+        gauges.problem.set({ cluster, id: problem.id, severity: problem.severity }, 1);
       }
+      // A problem of the services that only explains the outcomes of the clusters must not page a second time.
+      const own = findings.filter(
+        ({ cluster, problem }) => cluster === undefined && !(problem.isOverdue && health.size > 0),
+      );
+      const level = worstLevel(['good', ...own.map(({ problem }) => problem.severity)]);
+      gauges.outcome.set({ cluster: '', outcome: 'current' }, HEALTH_LEVELS.indexOf(level));
     });
   }
 
@@ -204,9 +216,9 @@ export class ProblemMonitor {
   }
 
   /** Sends the problems of a process that is about to exit, after `run` has ended. */
-  async sendLast(observation: Observation, signal: AbortSignal): Promise<void> {
+  async sendLast(survey: Survey, signal: AbortSignal): Promise<void> {
     await this.#observing;
-    this.#announce(observation);
+    this.#announce(this.#judged(survey));
     // Any term allows sending, and `true` fires the pending alerts at once.
     await this.#announcer?.step('last', signal, true);
     await this.#announcer?.flush();
@@ -235,10 +247,10 @@ export class ProblemMonitor {
   }
 
   async #observeNow(): Promise<void> {
-    const { observe, clock } = this.#options;
+    const { survey, clock } = this.#options;
     const confirm = this.#awaitsConfirmation || undefined;
     try {
-      this.#latest = await observe(confirm);
+      this.#latest = this.#judged(await survey(confirm));
       if (confirm && this.#latest.isCurrent) this.#confirmedAtMs = monotonicMs(clock);
       this.#cannotObserve = false;
     } catch (error) {
@@ -247,6 +259,11 @@ export class ProblemMonitor {
     }
     this.#announce(this.#latest);
     this.#observedAtMs = monotonicMs(clock);
+  }
+
+  #judged(survey: Survey): Observation {
+    const { clock } = this.#options;
+    return this.#judge.judge(survey, { nowMs: clock.now(), monotonicMs: monotonicMs(clock) });
   }
 
   /**
@@ -279,4 +296,17 @@ export class ProblemMonitor {
     }
     this.#cannotObserve = true;
   }
+}
+
+/** A standby may have read the repository minutes ago. What it has observed since overrides that reading wherever it is worse. */
+function withNewerProblems(read: Health, observed: Health | undefined): Pick<Health, 'outcomes' | 'invariants'> {
+  const worse = OUTCOME_IDS.flatMap((id) => {
+    const level = observed?.outcomes[id] ?? 'unknown';
+    return level === 'unknown' ? [] : [[id, worstLevel([level, read.outcomes[id]])] as const];
+  });
+  const broken = Object.entries(observed?.invariants ?? {}).filter(([, truth]) => truth === 'no');
+  return {
+    outcomes: { ...read.outcomes, ...Object.fromEntries(worse) },
+    invariants: { ...read.invariants, ...Object.fromEntries(broken) },
+  };
 }

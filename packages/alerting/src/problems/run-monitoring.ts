@@ -5,10 +5,10 @@ import { runNotifier } from '../notify/notifier.ts';
 import type { CommandContext } from '../notify/wording.ts';
 import { natsLog } from './nats-log.ts';
 import { NotificationLog } from './notification-log.ts';
-import { observeServices } from './observation.ts';
 import { ProblemMonitor } from './problem-monitor.ts';
 import { publishDelivery } from './publish-delivery.ts';
 import { SenderLease } from './sender-lease.ts';
+import { surveyServices } from './survey.ts';
 
 /** Options from a daemon, which runs all services and a private NATS in one process. */
 export interface Monitoring {
@@ -39,7 +39,7 @@ export async function runMonitoring(
     daemonMonitor ??
     new ProblemMonitor({
       settings,
-      observe: (confirm) => observeServices(bus, { nowMs: clock.now(), confirm }),
+      survey: (confirm) => surveyServices(bus, { confirm }),
       term: () => lease.term,
       notificationLog: new NotificationLog({ shared: natsLog(bus) }),
       reach: reach ?? { flags: fleetReach(['--nats', bus.address]) },

@@ -22,7 +22,7 @@ import { listAnswerSchema } from './api/list-api.ts';
 import { MESSAGES } from './message-list.ts';
 import { mirrorReportSchema } from './mirror-report.ts';
 import { notificationSchema } from './notification.ts';
-import { captureStartSchema, ownerSchema } from './owner.ts';
+import { ownerSchema } from './owner.ts';
 import { pinAnswerSchema } from './api/pin-api.ts';
 import { planAnswerSchema } from './api/plan-api.ts';
 import { positionSchema } from './position.ts';
@@ -51,7 +51,6 @@ const AHEAD = golden('messages-ahead.json');
 
 const SCHEMAS: Record<string, z.ZodType> = {
   attempt: attemptSchema,
-  'capture-start': captureStartSchema,
   cancellation: cancellationSchema,
   'cluster-spec': clusterSpecSchema,
   'console-action': consoleActionSchema,

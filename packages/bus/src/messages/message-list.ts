@@ -18,7 +18,7 @@ import { listAnswerSchema, listRequestSchema } from './api/list-api.ts';
 import { liveRequestSchema } from './api/live-api.ts';
 import { mirrorReportSchema } from './mirror-report.ts';
 import { notificationSchema } from './notification.ts';
-import { captureStartSchema, ownerSchema } from './owner.ts';
+import { ownerSchema } from './owner.ts';
 import { pinAnswerSchema, pinRequestSchema } from './api/pin-api.ts';
 import { planAnswerSchema, planRequestSchema } from './api/plan-api.ts';
 import { positionSchema } from './position.ts';
@@ -88,7 +88,6 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: 'Notification, to the webhook and the command of `notifications`', schema: notificationSchema },
   { title: 'Cluster, in `etcdops_clusters`', schema: clusterSpecSchema },
   { title: 'Owner, in `etcdops_owners`', schema: ownerSchema },
-  { title: 'Capture start, `start.<cluster>` in `etcdops_state`', schema: captureStartSchema },
   { title: 'Instance, `instance.<service>.<id>` in `etcdops_owners`', schema: instanceSchema },
   { title: 'Position, `position.<cluster>` in `etcdops_state`', schema: positionSchema },
   { title: 'Last done, `last.<kind>.<cluster>` in `etcdops_state`', schema: lastDoneSchema },

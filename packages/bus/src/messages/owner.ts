@@ -142,17 +142,8 @@ export const ownerSchema = z.object({
   /** The name of the watcher, which is unique per process. */
   watcher: nameSchema,
   since: isoTimeSchema,
-  /**
-   * When the capture began to start, including the attempts of earlier watchers that never caught up with etcd. If captured changes were
-   * already waiting for their upload, it is the time of the oldest one. Watchers up to version 0.10 do not send this field.
-   */
-  startedAt: isoTimeSchema.exactOptional(),
   capture: captureFactsSchema.exactOptional(),
   /** A cluster without deltas has an owner only while this field is set. */
   leaseRefusal: leaseRefusalSchema.exactOptional(),
 });
 export type Owner = z.infer<typeof ownerSchema>;
-
-/** Keeps `startedAt` of an owner for the next owner, until a capture has caught up with etcd. */
-export const captureStartSchema = z.object({ version: z.literal(1), at: isoTimeSchema });
-export type CaptureStart = z.infer<typeof captureStartSchema>;

@@ -111,7 +111,6 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(OWNERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
       writesBucket(OWNERS_BUCKET),
-      writesBucket(STATE_BUCKET, 'start'),
     ],
     publishDeny: keepsOffSharedStreams([]),
     subscribe: [inboxOf('watcher')],

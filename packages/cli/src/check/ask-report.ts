@@ -27,13 +27,12 @@ export async function askReport(options: ReportOptions, pins: readonly string[] 
     if (answer.code === 'USAGE') return { problems: [] };
     return { problems: [], absent: await findAbsentServices(answer, { isFleet, stateDir, ownStateDir }) };
   }
-  const { isChanging } = answer;
   const [status] = answer.status.clusters;
   const failures = [...(await readHostFilesFailures(stateDir)), ...(status?.failures ?? [])];
   return {
-    report: isChanging === true ? undefined : status && reportOf({ ...status, failures }, answer, pins),
+    report: status && reportOf({ ...status, failures }, answer, pins),
     problems: [
-      ...judgeServices(answer.status.services ?? {}, { isFleet, isChanging }),
+      ...judgeServices(answer.status.services ?? {}, { isFleet }),
       ...judgeApply(answer.lastApply),
       ...judgeNodes(answer.degradedNodes),
     ],

@@ -58,8 +58,8 @@ export const checkFlags = {
   },
   strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
   failOnCritical: boolean({
-    en: 'also fail if there is any critical problem, such as a stopped service',
-    zh: '有任何严重问题（如服务已停止）时也失败',
+    en: 'has no effect, because a critical verdict always fails',
+    zh: '不起作用，因为结论为严重时总会失败',
   }),
   ...identityFlags,
   ...repositoryFlags,

@@ -1,10 +1,12 @@
-import { describedProblemSchema, invariantsSchema } from '@etcd-ops/health';
+import { describedProblemSchema, invariantsSchema, outcomesSchema, verdictSchema } from '@etcd-ops/health';
 import { z } from 'zod';
 import type { JsonOutput } from '../output/json-output-type.ts';
 
 /** Describes the output of `check -o json`. */
 const checkSchema = z.object({
   cluster: z.string(),
+  verdict: verdictSchema,
+  outcomes: outcomesSchema,
   counts: z.object({ ok: z.int(), skip: z.int(), warn: z.int(), fail: z.int() }),
   findings: z.array(
     z.object({
@@ -17,9 +19,7 @@ const checkSchema = z.object({
       answer: z.string().describe('the result of a --full-probe test: yes, no or unknown').optional(),
     }),
   ),
-  problems: z
-    .array(describedProblemSchema)
-    .describe('the problems, most urgent first; the exit code depends on the field `findings`, not on this list'),
+  problems: z.array(describedProblemSchema).describe('the problems, most urgent first'),
   invariants: invariantsSchema,
 });
 

@@ -17,9 +17,9 @@ import { etcdSpecOf, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { invariantRows } from '../output/invariant-rows.ts';
+import { outcomeRows } from '../output/outcome-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
-import { describeProblems, renderProblems } from '../output/render-problems.ts';
+import { criticalFailure, describeProblems, renderProblems } from '../output/render-problems.ts';
 import { findHostProblems } from '../status/host-problems.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -49,7 +49,9 @@ export async function runCheck(options: CheckOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { clusterName: cluster, output } = options;
   const result = await runChecks(options, cancel.signal);
-  const failure = findingsFailure(result.findings, options) ?? criticalFailure(result, options);
+  const failure =
+    findingsFailure(result.findings, options) ??
+    criticalFailure(cluster, describeAll(cluster, result, terminalLanguage()));
   if (output === 'json') emitJson(checkDocument(cluster, result));
   else emitText(renderCheck(cluster, withoutFinalError(result), terminalLanguage()));
   if (failure !== undefined) throw failure;
@@ -106,7 +108,11 @@ async function runChecks(options: CheckOptions, signal: AbortSignal): Promise<Ch
 }
 
 /** Returns the disk problems of this host, if its daemon backs up the cluster. */
-async function findDiskProblems({ members }: HealthFacts, cluster: string, stateDir: string): Promise<HealthProblem[]> {
+async function findDiskProblems(
+  { members }: Pick<HealthFacts, 'members'>,
+  cluster: string,
+  stateDir: string,
+): Promise<HealthProblem[]> {
   if (!specsOfStateDir(stateDir).some(({ name }) => name === cluster)) return [];
   const disk = await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes);
   return judgeDisk(disk, databaseBytes(members && describeEtcd(members)));
@@ -143,6 +149,8 @@ function checkDocument(cluster: string, result: CheckResult): object {
   const counts = CHECK_LEVELS.map((level) => [level, findings.filter((finding) => finding.level === level).length]);
   return {
     cluster,
+    verdict: result.verdict,
+    outcomes: result.outcomes,
     counts: Object.fromEntries(counts),
     findings: findings.map(({ level, id, what, why, remedy, code, answer }) => {
       return { level, id, what: what.en, why: why.en, remedy: remedy && renderOn(remedy, TERMINAL).en, code, answer };
@@ -161,7 +169,7 @@ export function renderCheck(cluster: string, result: CheckResult, language: Lang
     const found = isOnlyHint(finding) ? withHint(why[language], renderOn(remedy!, TERMINAL)[language]) : why[language];
     return [level.toUpperCase(), what[language], found];
   });
-  const summaryRows = invariantRows(result.invariants, language, { off: result.unconfigured });
+  const summaryRows = outcomeRows(result, language);
   const table = `${renderTable(columns, rows)}\n\n${renderTable(['', summary], summaryRows)}`;
   if (problems.length === 0) return table;
   const described = describeAll(cluster, result, language, { omitsCheck: true });
@@ -183,19 +191,6 @@ function describeAll(
       { lacksKey, omitsCheck },
     ),
   );
-}
-
-function criticalFailure(result: CheckResult, { failOnCritical, clusterName }: CheckOptions): EtcdOpsError | undefined {
-  if (!failOnCritical) return undefined;
-  const [[en], [zh]] = [describeAll(clusterName, result, 'en'), describeAll(clusterName, result, 'zh')];
-  if (en?.severity !== 'critical') return undefined;
-  return new EtcdOpsError('CRITICAL_PROBLEM', {
-    // `slice` removes the full stop at the end of the message.
-    message: {
-      en: `The check of ${clusterName} failed: ${en.message.slice(0, -1)}`,
-      zh: `${clusterName} 的检查未通过：${zh!.message.slice(0, -1)}`,
-    },
-  });
 }
 
 function findingsFailure(

@@ -24,7 +24,7 @@ export async function explainByAccess(error: EtcdOpsError, call: FailedCall, hos
   const daemon = await fromStore(target, host, async (store) => {
     const writers = await readWriters(store, cluster, await listWriters(store, cluster));
     const { alertedOutage } = await readRemoteFacts(store, cluster, writers);
-    const lease = judgeLease({ inventory: { timelines: [] }, writers, standbys: [] }, Date.now());
+    const lease = judgeLease({ writers, standbys: [] }, Date.now());
     return { lease, hasReportedOutage: alertedOutage !== undefined };
   });
   const endpoints = (target.endpoints ?? ENDPOINTS_DEFAULT).map((endpoint) => ({ endpoint, failure: error }));

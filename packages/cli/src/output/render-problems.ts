@@ -1,3 +1,4 @@
+import { EtcdOpsError } from '@etcd-ops/core';
 import { describeProblem, type DescribedProblem, type HealthProblem } from '@etcd-ops/health';
 import {
   formatAgo,
@@ -5,6 +6,7 @@ import {
   formatNumberOf,
   formatSpan,
   isInFuture,
+  LEVEL_TEXTS,
   shellLine,
   type Language,
 } from '@etcd-ops/texts';
@@ -12,7 +14,6 @@ import { reachFlags } from './reach-flags.ts';
 
 const EN = {
   verdict: (name: string, count: number) => `${name}: ${formatNumberOf(count, 'problem')}`,
-  severities: { critical: 'CRITICAL', warning: 'WARNING' },
   lasts: (span: string) => `for ${span}`,
   seenNow: 'seen just now',
   head: (severity: string, age: string, message: string) => `${severity} (${age}): ${message}`,
@@ -21,7 +22,6 @@ const EN = {
 
 const ZH: typeof EN = {
   verdict: (name, count) => `${name}：有 ${formatCount(count)} 个问题`,
-  severities: { critical: '严重', warning: '警告' },
   lasts: (span) => `已持续 ${span}`,
   seenNow: '刚刚发现',
   head: (severity, age, message) => `${severity}（${age}）：${message}`,
@@ -47,6 +47,16 @@ export function describeProblems(
   return problems.map((problem) => describeProblem(problem, { language, cluster, flags, lacksKey, omitsCheck }));
 }
 
+/** Returns the error with which `status` and `check` end if the verdict is critical. It repeats the most urgent problem. */
+export function criticalFailure(name: string, problems: readonly DescribedProblem[]): EtcdOpsError | undefined {
+  // The message loses its full stop.
+  const reason = problems.find(({ severity }) => severity === 'critical')?.message.slice(0, -1);
+  if (reason === undefined) return undefined;
+  return new EtcdOpsError('CRITICAL_PROBLEM', {
+    message: { en: `The verdict on ${name} is critical: ${reason}`, zh: `${name} 的结论为严重：${reason}` },
+  });
+}
+
 /** Renders the overall health verdict, such as `WARNING`, and a paragraph for each problem. */
 export function renderProblems(
   name: string,
@@ -69,7 +79,7 @@ export function renderProblem(
 }
 
 export function severityWord(severity: DescribedProblem['severity'], language: Language): string {
-  return TEXTS[language].severities[severity];
+  return LEVEL_TEXTS[severity][language];
 }
 
 function ageOf(since: string | undefined, nowMs: number, language: Language): string {

@@ -1,4 +1,4 @@
-import { isAnswerOfChange, newestProof, reportFromStatus } from '@etcd-ops/health';
+import { newestProof, reportFromStatus } from '@etcd-ops/health';
 import {
   askFleetPage,
   askFleetStatus,
@@ -22,8 +22,6 @@ export interface ServicesAnswer {
   specs: ClusterSpec[];
   /** The restorer services' reports on the stores, by cluster name. Undefined if no restorer responded. */
   lines?: Map<string, ClusterReport> | undefined;
-  /** True if this host's daemon runs only some of its services, because it is starting or stopping. */
-  isChanging?: boolean;
   degradedNodes?: FleetAnswer['degradedNodes'];
   lastApply?: FleetAnswer['lastApply'];
 }
@@ -58,11 +56,8 @@ export async function askServices(address: ServicesAddress): Promise<ServicesAns
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    const reports = status.clusters.map((one) => reportFromStatus(one, { pins: undefined, nowMs: Date.now() }));
-    // A local daemon that is starting or stopping gives an incomplete answer, which must not count as a failure of its services.
-    const isChanging = nats === undefined && (await isAnswerOfChange(stateDir, status.services, reports));
     // The restorer's reports are optional, so a failure to get them is ignored.
-    return { status, specs, isChanging, ...(await fetchReports(bus, address, status).catch(() => undefined)) };
+    return { status, specs, ...(await fetchReports(bus, address, status).catch(() => undefined)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;
@@ -89,7 +84,8 @@ export function reportOf(
 ): ClusterReport {
   const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
   const restorerReport = lines?.get(cluster.cluster);
-  const { repository, store, storeOutage, destinations, mistakenFolders, undelivered } = restorerReport ?? {};
+  const { repository, store, storeOutage, destinations, mistakenFolders, undelivered, lease, registeredAt } =
+    restorerReport ?? {};
   const openAlarms = pins === undefined && restorerReport !== undefined ? restorerReport.deletions : deletions;
   const proven = repository && newestProof({ ...report, repository });
   return {
@@ -97,6 +93,8 @@ export function reportOf(
     ...(proven && { proven }),
     ...(openAlarms && { deletions: openAlarms }),
     ...(repository && { repository }),
+    ...(lease && { lease }),
+    ...(registeredAt && { registeredAt }),
     ...(store && { store }),
     ...(undelivered && { undelivered }),
     ...(restorerReport?.hasNoReceiver && { hasNoReceiver: true }),

@@ -3,7 +3,7 @@ import { ERROR_CODES, type ErrorCode, generalRemedy } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
 import type { DescribedProblem } from '@etcd-ops/health';
 import type { EtcdHealth } from '@etcd-ops/health/members';
-import type { Invariants } from '@etcd-ops/texts';
+import type { HealthLevel, Invariants, Outcomes } from '@etcd-ops/texts';
 import type { ShownRetention } from '@etcd-ops/texts/retention';
 import type { RepositoryAnswer } from './repository-status.ts';
 
@@ -11,6 +11,8 @@ type ReportedCluster = StatusAnswer['clusters'][number];
 
 /** Status of one cluster, combined from the daemon and the repository. */
 export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
+  verdict: HealthLevel;
+  outcomes: Outcomes;
   problems: DescribedProblem[];
   invariants: Invariants;
   /** How far the newest captured revision is behind etcd's newest revision, in revisions and in seconds. */
@@ -25,6 +27,8 @@ export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
 } & RepositoryAnswer;
 
 export interface Status extends Pick<StatusAnswer, 'oldRestores'> {
+  /** The worst verdict of all clusters and of the services. */
+  verdict: HealthLevel;
   daemon: { running: boolean; stateDir?: string };
   services?: RunningServices;
   /** The problems of the daemon or fleet as a whole. */
@@ -36,7 +40,7 @@ export function describeCluster(
   reported: ReportedCluster,
   nowMs: number,
   repository: RepositoryAnswer,
-): Omit<ClusterStatus, 'problems' | 'invariants'> {
+): Omit<ClusterStatus, 'verdict' | 'outcomes' | 'problems' | 'invariants'> {
   const { owner, schedules, failures = [], events, position } = reported;
   const { revision, headRevision, lagMs } = owner?.capture ?? {};
   // The seconds are rounded to one decimal place.

@@ -6,7 +6,7 @@
  * - This host's daemon, or a fleet, reports on the capture, the tasks and the open alarms (`ask-services.ts`).
  * - The etcd members are queried with the daemon's settings, or else with those recorded in the repository (`members-from-here.ts`).
  *
- * `judgeCluster` derives the invariants and problems from these sources. If a source is unreachable, the values that depend on it are shown
+ * `judgeCluster` derives the verdict and the problems from these sources. If a source is unreachable, the values that depend on it are shown
  * as unknown. A cluster that appears in no source is not shown.
  */
 import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
@@ -17,6 +17,7 @@ import {
   judgeCluster,
   judgeDisk,
   judgeApply,
+  judgeFleet,
   judgeMemberDisks,
   judgeNodes,
   judgeServices,
@@ -67,22 +68,21 @@ interface StatusContext extends FoundRepositories {
   specs: readonly ClusterSpec[];
   /** The disk that this host's daemon uses. */
   disk: HostDisk | undefined;
+  /** The problems of the daemon or fleet as a whole. */
+  fleetProblems: readonly HealthProblem[];
 }
 
 export interface StatusReading extends StatusContext {
   status: Status;
   clusters: ShownCluster[];
-  /** Set if no daemon or fleet has answered, unless that is normal on this machine. */
+  /** Why no daemon or fleet has answered. */
   unanswered?: { error: EtcdOpsError; services: AbsentServices } | undefined;
 }
 
-/**
- * Reads the status from all sources that this machine can reach. A source that fails is reported in the result. `acceptsUnused` accepts
- * a repository to which no daemon has ever written.
- */
+/** Reads the status from all sources that this machine can reach. A source that fails is reported in the result. */
 export async function readStatus(
   options: StatusOptions,
-  { language, tell, acceptsUnused = false }: Pick<StatusContext, 'language' | 'tell'> & { acceptsUnused?: boolean },
+  { language, tell }: Pick<StatusContext, 'language' | 'tell'>,
 ): Promise<StatusReading> {
   const stateDir = options.stateDir ?? findStateDir(options);
   const nats = natsAccess(requestOptions(options));
@@ -108,6 +108,15 @@ export async function readStatus(
       : { state: 'none' };
   const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
   const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
+  // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
+  const isPast = options.storeAsOf !== undefined && repositories.readings.some(hasBackups);
+  const leases = repositories.readings.map(({ lease }) => lease);
+  const absence = isPast ? undefined : judgeAbsence(absent, leases);
+  // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
+  const isDownForFullDisk = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
+  const absenceProblems = isDownForFullDisk ? [] : (absence?.problems ?? []);
+  const serviceProblems = answer === undefined ? absenceProblems : judgeServices(services ?? {}, { isFleet });
+  const fleetProblems = hasEmptyNats ? emptyNatsProblems(rememberedSpecs) : serviceProblems;
   const context: StatusContext = {
     ...repositories,
     hasAnswer: answer !== undefined,
@@ -120,6 +129,7 @@ export async function readStatus(
     isEmpty: hasEmptyNats,
     specs,
     disk,
+    fleetProblems,
   };
   if (repositories.others !== undefined) tell(repositories.others);
   // A repository without backups is shown only if no daemon answered, and no other cluster exists that the user may have meant. Without
@@ -132,10 +142,6 @@ export async function readStatus(
     (one.lease.state === 'unknown'
       ? answer === undefined && !isFleet
       : showsEmptyRepositories && absent.state !== 'forbidden');
-  // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
-  const isPast = options.storeAsOf !== undefined && repositories.readings.some(hasBackups);
-  const leases = repositories.readings.map(({ lease }) => lease);
-  const absence = isPast ? undefined : judgeAbsence(absent, leases, { acceptsUnused });
   // First come the clusters that a daemon or fleet has reported, and then those that are known only from their repositories.
   const clusters = await Promise.all([
     ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
@@ -145,30 +151,19 @@ export async function readStatus(
         : storedCluster(one, absence?.ofClusters[index] ?? [], context),
     ),
   ]);
-  // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
-  const isDownForFullDisk = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
-  const absenceProblems = isDownForFullDisk ? [] : (absence?.problems ?? []);
-  const serviceProblems =
-    answer === undefined ? absenceProblems : judgeServices(services ?? {}, { isFleet, isChanging: answer.isChanging });
-  const problems = hasEmptyNats ? emptyNatsProblems(rememberedSpecs) : serviceProblems;
+  const problems = [...fleetProblems, ...judgeApply(answer?.lastApply), ...judgeNodes(answer?.degradedNodes)];
+  const statuses = clusters.map((cluster) => cluster.status);
+  const fleet = judgeFleet(problems, statuses, { nowMs: Date.now() });
   const status: Status = {
+    verdict: fleet.verdict,
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
     ...(services === undefined ? {} : { services }),
-    problems: describeProblems(
-      [...problems, ...judgeApply(answer?.lastApply), ...judgeNodes(answer?.degradedNodes)],
-      undefined,
-      language,
-    ),
+    problems: describeProblems(fleet.problems, undefined, language),
     ...(answer?.status.oldRestores && { oldRestores: answer.status.oldRestores }),
-    clusters: clusters.map((cluster) => cluster.status),
+    clusters: statuses,
   };
-  const isUnanswered = answerOrError instanceof EtcdOpsError && absence?.isNormal === false;
-  return {
-    ...context,
-    status,
-    clusters,
-    unanswered: isUnanswered ? { error: answerOrError, services: absent } : undefined,
-  };
+  const unanswered = answerOrError instanceof EtcdOpsError ? { error: answerOrError, services: absent } : undefined;
+  return { ...context, status, clusters, unanswered };
 }
 
 /**
@@ -196,11 +191,19 @@ async function storedCluster(
   ];
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isCurrentState ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
-  const facts = { ...reading.remote, recovery, backups, members, compared, found: observedProblems };
-  const { invariants, problems: clusterProblems } = judgeCluster(facts, { nowMs: Date.now() });
   const removalProblems = isCurrentState && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
   // The removal of the cluster from the daemon explains the state of the lease, so it replaces the lease's problems.
-  const judged = [...(removalProblems.length === 0 ? leaseProblems : removalProblems), ...clusterProblems];
+  const found = [...(removalProblems.length === 0 ? leaseProblems : removalProblems), ...observedProblems];
+  const facts = {
+    ...reading.remote,
+    recovery,
+    backups,
+    members,
+    compared,
+    found,
+    fleetProblems: context.fleetProblems,
+  };
+  const { verdict, outcomes, invariants, problems: judged } = judgeCluster(facts, { nowMs: Date.now() });
   const isPlaceholderName = name === DEFAULT_CLUSTER && ownSpec === undefined && !hasBackups(reading);
   const problems = describeProblems(
     judged,
@@ -212,6 +215,8 @@ async function storedCluster(
   const { destinations = [] } = reading.replicas ?? {};
   const status = {
     cluster: name,
+    verdict,
+    outcomes,
     problems,
     invariants,
     last: {},
@@ -276,7 +281,8 @@ async function reportedCluster(
   const facts = {
     recovery,
     report: context.isEmpty ? undefined : report,
-    isChanging: answer.isChanging,
+    lease: reading?.remote?.lease,
+    fleetProblems: context.fleetProblems,
     members,
     backups,
     compared,
@@ -286,13 +292,15 @@ async function reportedCluster(
       ...(await findMemberDiskProblems(spec, members, context)),
     ],
   };
-  const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
+  const { verdict, outcomes, invariants, problems: judged } = judgeCluster(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...retentionOf(reading, spec),
     ...(clusterAnswer.destinations && { destinations: withReceipts(clusterAnswer.destinations, reading?.replicas) }),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
+    verdict,
+    outcomes,
     problems: describeProblems(judged, name, context.language, missingKeyFacts(reading, context)),
     invariants,
   };

@@ -1,7 +1,5 @@
 import { databaseBytes } from '@etcd-ops/health/members';
 import {
-  isWell,
-  judgeVerdict,
   unconfigured,
   liveHead,
   isProofUnknown,
@@ -10,13 +8,12 @@ import {
   restorableState,
   type DescribedProblem,
   type HealthFacts,
-  type Verdict,
 } from '@etcd-ops/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
 import type { Warning } from '@etcd-ops/core';
-import { displayWidth, warningTexts, type Language } from '@etcd-ops/texts';
+import { displayWidth, OUTCOME_IDS, OUTCOME_TEXTS, warningTexts, type Language } from '@etcd-ops/texts';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
-import { invariantRows } from '../output/invariant-rows.ts';
+import { outcomeRows } from '../output/outcome-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { renderProblems } from '../output/render-problems.ts';
 import type { ClusterStatus } from './cluster-status.ts';
@@ -47,13 +44,6 @@ export interface RenderOptions {
 const DEFAULT_SCREEN: Screen = { rows: 24, columns: 80 };
 /** If there are at most this many clusters, each is shown separately, regardless of the terminal's size. */
 const FEW_CLUSTERS = 3;
-const VERDICT_TEXTS = {
-  well: 'allWell',
-  'backups-well': 'backupsWell',
-  'quota-unknown': 'quotaUnknown',
-  unchecked: 'unchecked',
-  'lacks-newest': 'lacksNewest',
-} as const;
 
 /**
  * Renders `etcd-ops status`: the verdict, the problems by urgency, and what can be restored. If the user has named a cluster, the others
@@ -98,10 +88,7 @@ export function renderStatus(
     ),
   ]);
   if (fits && causes.every((cause) => clustersOf(cause).length <= 1)) return ungrouped;
-  // These clusters have no problem, but some of their checks have an unknown result.
-  const { length: unconfirmed } = clusters.filter(
-    (one) => one.status.problems.length === 0 && !isWell(one.status.invariants),
-  );
+  const { length: unconfirmed } = clusters.filter((one) => one.status.verdict === 'unknown');
   const summary = joinParts([wrongName, verdict, unconfirmed === 0 ? '' : texts.unconfirmed(unconfirmed)], '\n');
   return renderFleet(causes, summary, { ...options, screen });
 }
@@ -140,18 +127,18 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { status, facts } = cluster;
   const details = new DetailRows(status, options);
   const { restorable, others } = summarize(cluster, options);
-  // If there is a critical problem, do not list the invariants whose result is unknown. The critical problem explains most of the unknown
-  // results, and must not scroll off the screen.
-  const listsUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
-  const unchecked = listsUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
-  const rows = [restorable, ...others, ...details.copies(), ...unchecked];
+  // A headline without problems says what is unknown. A critical problem must not scroll off the screen.
+  const listsUnknown = !options.verbose && problems[0]?.severity === 'warning' && status.repositoryError === undefined;
+  const unknown = listsUnknown ? describeUnknown(cluster, options.language) : '';
+  const texts = STATUS_TEXTS[options.language];
+  const rows = [restorable, ...others, ...details.copies(), ...(unknown ? [[texts.unknown, unknown] as Row] : [])];
   const head =
     problems.length === 0
       ? describeVerdict(cluster, options)
       : renderProblems(cluster.title ?? status.cluster, problems, options);
   const verboseTables = options.verbose
     ? [
-        invariantRows(status.invariants, options.language, { off: unconfigured(facts) }),
+        outcomeRows({ outcomes: status.outcomes, unconfigured: unconfigured(facts) }, options.language),
         facts.report === undefined ? details.stored() : details.live(),
       ].map(alignRows)
     : [];
@@ -163,25 +150,31 @@ function hasNoBackupInfo({ status, facts }: ShownCluster): boolean {
   return status.repositoryError !== undefined && facts.report === undefined;
 }
 
-/** Returns the verdict on a cluster without problems. */
-export function verdictOf(cluster: ShownCluster, nowMs: number): Verdict {
-  const lacksNewest = missingChangesWarning(cluster)?.id === 'changesNotStored';
-  return judgeVerdict(cluster.facts, cluster.status.invariants, { nowMs, lacksNewest });
-}
-
+/** Words the verdict on a cluster without problems of its own. */
 function describeVerdict(cluster: ShownCluster, { nowMs, language }: RenderOptions): string {
   const texts = STATUS_TEXTS[language];
-  const verdict = verdictOf(cluster, nowMs);
-  if (verdict.id === 'behind') return texts.unstored(cluster.status.cluster, verdict.ahead);
-  return texts[VERDICT_TEXTS[verdict.id]](cluster.status.cluster);
+  const { cluster: name, verdict, outcomes } = cluster.status;
+  if (verdict === 'good') return texts.allWell(name);
+  // Only a problem of the services, which is printed above, leads to such a verdict.
+  if (verdict !== 'unknown') return texts.seeServices(name);
+  if (OUTCOME_IDS.some((id) => id !== 'etcd' && outcomes[id] !== 'good')) {
+    return texts.unchecked(name, describeUnknown(cluster, language));
+  }
+  return observedEtcd(cluster.facts, nowMs) === undefined ? texts.backupsWell(name) : texts.quotaUnknown(name);
+}
+
+function describeUnknown({ status: { outcomes } }: ShownCluster, language: Language): string {
+  const clauses = OUTCOME_IDS.filter((id) => outcomes[id] === 'unknown').map((id) => OUTCOME_TEXTS[id][language]);
+  return clauses.length === 0 ? '' : STATUS_TEXTS[language].whether(clauses);
 }
 
 /**
  * Returns the warning that changes are missing from the backups. The warning is derived from the writer record in the repository. If the
  * daemon has just reported its status directly, that report takes precedence over the record.
  */
-function missingChangesWarning({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
-  const isOutdated = facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || isWell(invariants));
+function missingChangesWarning({ status: { repository, outcomes }, facts }: ShownCluster): Warning | undefined {
+  const isOutdated =
+    facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || outcomes.current === 'good');
   return isOutdated ? undefined : repository?.missing;
 }
 

@@ -92,7 +92,7 @@ export interface RepositoryReading {
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
-  remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
+  remote?: Pick<HealthFacts, 'lease' | 'found' | 'alertedOutage'>;
   replicas?: ReplicaStatus | undefined;
   /** The ids of the repository's pins. It is set if the repository contains backups. */
   pins?: string[] | undefined;
@@ -122,9 +122,7 @@ export async function readRepository(
     const repositoryError = { code: read.code, message: describeError(read) };
     return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
-  const { location, store, inventory, proofs, standbys, lease, clockAheadMs } = read;
-  // Convert the times of the writer records to this host's clock.
-  const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + clockAheadMs }));
+  const { location, store, inventory, proofs, writers, standbys, lease } = read;
   const activeWriters = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   // A past state (--store-as-of) is expected to be missing the newest changes.
   const [missing] = options.storeAsOf === undefined ? unstoredWarnings({ inventory }, { writers, standbys }) : [];
@@ -163,7 +161,8 @@ export async function readRepository(
     lease,
     status: { repository },
     backups,
-    remote: await readRemoteFacts(store, cluster, writers),
+    // A past state says nothing about today's daemon.
+    remote: options.storeAsOf === undefined ? await readRemoteFacts(store, cluster, writers) : {},
     pins: repository.fulls === 0 ? undefined : pins,
   };
 }

@@ -45,5 +45,6 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     }
     for (const { en, zh } of notes) say({ en: `WARNING: ${en}`, zh: `警告：${zh}` });
   }
-  if (reading.unanswered !== undefined) throw statusFailure(reading, reading.unanswered, { isPrinted });
+  const failure = statusFailure(reading, { isPrinted });
+  if (failure !== undefined) throw failure;
 }

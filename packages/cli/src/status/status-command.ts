@@ -12,8 +12,8 @@ export const statusCommand = defineCommand({
   task: 'monitor',
   summary: { en: 'show current problems, and how to fix them', zh: '查看是否一切正常，以及该怎么办' },
   description: {
-    en: 'Lists problems with the cluster and its backups, and alarms about deleted keys. The most urgent come first, each with a command to run. It then shows the newest restorable point in time, the last test restore, and how long a recovery takes. It reads the repository, and queries the daemon on this host, or a fleet with --nats. On a machine without a daemon, it shows which host runs the active daemon. The suggested commands include your flags for the store, etcd and the key. Problems do not change the exit code. It exits with code 10 if the daemon does not respond, or if no daemon is active. Without a daemon on this host, it exits with code 9 if the store cannot be read.',
-    zh: '列出集群、备份与删除告警的问题，最紧急的在前，每个问题都附有处理命令；然后说明可恢复到何时、最近一次恢复测试的时间、恢复需要多久。它读取仓库，并查询本机的守护进程（或用 --nats 查询整套服务）；在其他主机上，则从仓库得知由哪台主机备份。输出的命令会带上存储、etcd 与密钥的参数。有问题时退出码不变；守护进程无响应或没有守护进程在备份时，退出码为 10；本机没有守护进程且无法读取存储时，退出码为 9。',
+    en: 'Lists problems with the cluster and its backups, and alarms about deleted keys. The most urgent come first, each with a command to run. It then shows the newest restorable point in time, the last test restore, and how long a recovery takes. It reads the repository, and queries the daemon on this host, or a fleet with --nats. On a machine without a daemon, it shows which host runs the active daemon. The suggested commands include your flags for the store, etcd and the key. It exits with code 8 if the verdict is critical, with 9 if the store cannot be read, and with 10 if it finds neither backups nor a daemon. Warnings give 0.',
+    zh: '列出集群、备份与删除告警的问题，最紧急的在前，每个问题都附有处理命令；然后说明可恢复到何时、最近一次恢复测试的时间、恢复需要多久。它读取仓库，并查询本机的守护进程（或用 --nats 查询整套服务）；在其他主机上，则从仓库得知由哪台主机备份。输出的命令会带上存储、etcd 与密钥的参数。结论为严重时退出码为 8；无法读取存储时为 9；既没有找到备份也没有找到守护进程时为 10；只有警告时为 0。',
   },
   flags: statusFlags,
   help: {
@@ -21,8 +21,8 @@ export const statusCommand = defineCommand({
     instead: [
       {
         command: 'check',
-        en: 'for monitoring by exit code, with --fail-on-critical',
-        zh: '按退出码监控，请加 --fail-on-critical',
+        en: 'to test etcd, the store and the backups one by one',
+        zh: '想逐项检查 etcd、存储与备份',
       },
       { command: 'members', en: 'to see each member of the cluster', zh: '想查看集群的每个成员' },
       { command: 'list', en: 'to see each backup', zh: '想查看每个备份' },
@@ -44,7 +44,7 @@ export const statusCommand = defineCommand({
   uses: ({ options }) => ({ repository: 'finds', fleet: 'all-clusters', takesNats: !isOn(options, 'storeAsOf') }),
   inherits: () => ({ ...READ_BACKUPS, ...natsOpsFlags, endpoints, cacert, cert, key }),
   strayWords: [valueFor('address', '--endpoints'), valueFor('path', '--bucket'), valueFor('name', '--cluster-name')],
-  exitCodes: [9, 10],
+  exitCodes: [8, 9, 10],
   run: async (options) => {
     const { runStatus } = await import('./run-status.ts');
     await runStatus(options);

@@ -1,4 +1,10 @@
-import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/health';
+import {
+  describedProblemSchema,
+  invariantsSchema,
+  outcomesSchema,
+  verdictResultSchema,
+  verdictSchema,
+} from '@etcd-ops/health';
 import { oldRestoresSchema, rawSummarySchema, standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { shownRetentionSchema } from '../retention/retention-documents.ts';
@@ -22,11 +28,14 @@ export const statusSchema = z.object({
     stateDir: z.string().optional(),
   }),
   services: z.record(z.string(), z.unknown()).optional(),
+  verdict: verdictSchema,
   problems: z.array(describedProblemSchema).describe('the problems of the daemon or fleet as a whole'),
   oldRestores: oldRestoresSchema.describe('restored data that has been left on a disk for more than a day').optional(),
   clusters: z.array(
     z.object({
       cluster: z.string(),
+      verdict: verdictSchema,
+      outcomes: outcomesSchema,
       problems: z.array(describedProblemSchema).describe('the most urgent first; empty when all is well'),
       invariants: invariantsSchema,
       last: z.record(z.string(), z.unknown()),
@@ -60,7 +69,6 @@ export const statusSchema = z.object({
           version: z.int(),
           watcher: z.string(),
           since: z.string(),
-          startedAt: z.string().describe('when the capture began to start, including attempts that failed').optional(),
           capture: z
             .object({
               at: z.string(),
@@ -96,7 +104,6 @@ export const statusSchema = z.object({
             .optional(),
         })
         .optional(),
-      startedAt: z.string().describe('set instead of owner while a watcher is about to take the cluster').optional(),
       position: z
         .object({
           version: z.int(),

@@ -21,10 +21,9 @@ const EN = {
   allWell: (cluster: string) => `${cluster}: all is well`,
   backupsWell: (cluster: string) => `${cluster}: the backups are healthy, but the state of etcd is unknown`,
   quotaUnknown: (cluster: string) => `${cluster}: the backups are healthy, but etcd does not report its quota`,
-  unchecked: (cluster: string) => `${cluster}: no problem is known, but the backups have not been fully checked yet`,
-  lacksNewest: (cluster: string) => `${cluster}: the newest changes are missing from the backups`,
-  unstored: (cluster: string, revisions: number) =>
-    `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if this persists, run status on the host of the active daemon`,
+  unchecked: (cluster: string, whether: string) => `${cluster}: no problem is known, but it is unknown ${whether}`,
+  whether: (clauses: readonly string[]) => clauses.map((clause) => `whether ${clause}`).join(', and '),
+  seeServices: (cluster: string) => `${cluster}: affected by the problem of the services`,
   writer: (host: string, at: string) => `on ${host}, last reported ${at}`,
   services: 'The services',
   fleetVerdict: (troubled: number, all: number) =>
@@ -154,10 +153,9 @@ const ZH: StatusTexts = {
   allWell: (cluster) => `${cluster}：一切正常`,
   backupsWell: (cluster) => `${cluster}：备份正常，etcd 的状态未知`,
   quotaUnknown: (cluster) => `${cluster}：备份正常，etcd 未报告其配额`,
-  unchecked: (cluster) => `${cluster}：未发现问题，但备份尚未得到完整检查`,
-  lacksNewest: (cluster) => `${cluster}：备份缺少最新的变更`,
-  unstored: (cluster, revisions) =>
-    `${cluster}：etcd 比备份多 ${formatCount(revisions)} 个 revision；若一直如此，请到负责备份的主机上查询`,
+  unchecked: (cluster, whether) => `${cluster}：未发现问题，但${whether}`,
+  whether: (clauses) => `无法确认${clauses.map((clause) => `“${clause}”`).join('、')}`,
+  seeServices: (cluster) => `${cluster}：受到服务问题的影响`,
   writer: (host, at) => `位于 ${host}，最近一次报告于 ${at}`,
   services: '服务',
   fleetVerdict: (troubled, all) =>

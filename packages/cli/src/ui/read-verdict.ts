@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { monotonicMs } from '@etcd-ops/core';
 import type { ReadVerdict } from '@etcd-ops/gateway';
-import type { Language } from '@etcd-ops/texts';
+import { worstLevel, type Language } from '@etcd-ops/texts';
 import type { SavedOptions } from '../options/saved-options.ts';
 import { readStatus, type StatusReading } from '../status/read-status.ts';
-import { problemsByUrgency, verdictOf } from '../status/render-status.ts';
+import { problemsByUrgency } from '../status/render-status.ts';
 import type { StatusOptions } from '../status/status-flags.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
@@ -35,14 +35,12 @@ export function verdictReader(options: VerdictOptions): ReadVerdict | undefined 
   return async (name, language) => {
     const { read, asOf } = await readers[language]();
     const cluster = read.clusters.find(({ status }) => status.cluster === name);
-    const lease = read.readings.find((candidate) => candidate.cluster === name)?.lease;
     const problems = problemsByUrgency([...read.status.problems, ...(cluster?.status.problems ?? [])]);
-    // Without problems, a good verdict still needs evidence of an active daemon: its report, or its lease.
-    const isBackedUp = cluster !== undefined && (cluster.facts.report !== undefined || lease?.state === 'held');
     const writer = cluster?.status.repository?.writer;
     return {
       asOf,
-      verdict: problems[0]?.severity ?? (isBackedUp ? verdictOf(cluster, Date.now()).id : 'unknown'),
+      verdict: worstLevel([cluster?.status.verdict ?? 'unknown', ...problems.map(({ severity }) => severity)]),
+      ...(cluster && { outcomes: cluster.status.outcomes }),
       problems,
       invariants: cluster?.status.invariants ?? {},
       ...(writer && { writer: { host: writer.host, renewedAt: writer.renewedAt } }),
@@ -56,7 +54,7 @@ function sharedReader(options: VerdictOptions, language: Language): () => Promis
   let pendingReading: Promise<Reading> | undefined;
   const readAnew = async (): Promise<Reading> => {
     const asOf = new Date().toISOString();
-    const read = await readStatus(statusOptions(options), { language, tell: () => undefined, acceptsUnused: true });
+    const read = await readStatus(statusOptions(options), { language, tell: () => undefined });
     return (last = { read, asOf, endedMs: monotonicMs() });
   };
   return async () => {

@@ -170,8 +170,8 @@ export const ERROR_CODES = {
 
   CRITICAL_PROBLEM: {
     exit: 8,
-    cause: 'The cluster is not serving requests, data has been lost, or new changes are not being backed up.',
-    remedy: 'Follow the advice for the first problem that `etcd-ops check` has printed.',
+    cause: 'The backups are not current or cannot be restored, etcd does not work, or data has been lost.',
+    remedy: 'Follow the advice for the first problem that the command has printed.',
     retriable: false,
   },
   DELETION_ALARM: {

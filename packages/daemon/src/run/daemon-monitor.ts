@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { databaseBytes, QuotaCache, type Assessment } from '@etcd-ops/health/members';
-import { judgeHealth } from '@etcd-ops/health';
+import { summarizeLease } from '@etcd-ops/health';
 import { clusterKey, clusterSpecs, type ClusterSpec } from '@etcd-ops/bus';
 import {
   answerWithin,
@@ -12,15 +12,16 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import {
+  blindSurvey,
+  noDaemonSurvey,
   NotificationLog,
-  observeServices,
-  partialObservation,
   ProblemMonitor,
-  noDaemonObservation,
   repositoryLog,
-  type Monitoring,
-  type Observation,
+  surveyServices,
+  withFacts,
   type CommandContext,
+  type Monitoring,
+  type Survey,
 } from '@etcd-ops/alerting';
 import { createSchedulerMetrics } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
@@ -28,8 +29,7 @@ import { FenceFiles, WriterPoll } from '@etcd-ops/writer';
 import { keepDeletingStoredBacklogs } from '../backlog/delete-stored-backlogs.ts';
 import { announceStandby } from '../standby/announce-standby.ts';
 import { attendFences } from './attend-fences.ts';
-import { markingExpectedDelay } from './expected-delay.ts';
-import { HostProblems } from './host-problems.ts';
+import { HostProblems, NOTHING_SURVEYED } from './host-problems.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import { startLastingDaemon } from './lasting-daemon.ts';
 import { readStandbyFacts, StandbyHealth } from '../standby/standby-health.ts';
@@ -81,8 +81,6 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
   #daemon: Daemon | undefined;
-  /** Marks the delays that are normal while a newly started daemon waits until it may write. It changes nothing without a daemon. */
-  #markExpected = (observation: Observation): Observation => observation;
   /** The error with which the daemon failed, for the final alert. */
   #failure: unknown;
 
@@ -111,11 +109,10 @@ export class DaemonMonitor implements AsyncDisposable {
       notificationLog.hasAlertOfHost;
     this.#monitor = new ProblemMonitor({
       settings,
-      observe: async (confirm) => {
+      survey: async (confirm) => {
         const role = { isStandby: this.#daemon === undefined && isStandby };
-        const observed = await (this.#hostProblems?.addTo(() => this.#observe(confirm), role) ??
-          this.#observe(confirm));
-        return await this.#disk.addTo(this.#markExpected(observed), this.#stop.signal);
+        const survey = await (this.#hostProblems?.addTo(() => this.#survey(confirm), role) ?? this.#survey(confirm));
+        return await this.#disk.addTo(survey, this.#stop.signal);
       },
       // A new value shows that this host has just become the sender of alerts. It is undefined while this host sends none.
       term: () => this.#daemon ?? (sendsAsStandby() ? 'standby' : undefined),
@@ -136,7 +133,7 @@ export class DaemonMonitor implements AsyncDisposable {
     ]);
   }
 
-  /** Serves the metrics for problems, invariants and the latest backups while the scheduler, which normally does so, is not running. */
+  /** Serves the metrics for outcomes, problems and the latest backups while the scheduler, which normally does so, is not running. */
   addTo(metrics: Metrics): void {
     // A standby runs no scheduler, but exports the same series.
     createSchedulerMetrics(metrics);
@@ -144,12 +141,7 @@ export class DaemonMonitor implements AsyncDisposable {
     const health = cluster && writers && new StandbyHealth(() => readStandbyFacts(cluster, writers), systemClock);
     this.#monitor.addTo(metrics, async () => {
       const read = await health?.read();
-      if (cluster === undefined || read === undefined) return undefined;
-      const { invariants, lastStored } = read;
-      return {
-        invariants: new Map([[cluster.name, invariants]]),
-        lastStored: new Map(lastStored && [[cluster.name, lastStored]]),
-      };
+      return cluster && read && { cluster: cluster.name, ...read };
     });
   }
 
@@ -163,13 +155,11 @@ export class DaemonMonitor implements AsyncDisposable {
       throw error;
     });
     this.#daemon = daemon;
-    this.#markExpected = markingExpectedDelay(options.uploadPause, systemClock);
     this.#failure = undefined;
     void daemon.ended
       .catch((error: unknown) => void (this.#failure = error))
       .finally(() => {
         this.#daemon = undefined;
-        this.#markExpected = (observation) => observation;
         this.#standby?.noteAttended();
       });
     return daemon;
@@ -183,10 +173,18 @@ export class DaemonMonitor implements AsyncDisposable {
     if (this.#failure !== undefined && this.#alertLoop !== undefined) {
       // oxlint-disable-next-line etcd-ops/no-plain-timeout -- The daemon must exit before systemd's stop timeout.
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
-      await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
+      await this.#monitor.sendLast(await this.#disk.addTo(await this.#lastSurvey(), signal), signal);
     }
     this.#abortStore.abort();
     await this.#store?.then((store) => store.close?.()).catch(() => undefined);
+  }
+
+  /** Describes a daemon that has failed. Each start of a crash loop is short, so only the lease shows how long no writer has run. */
+  async #lastSurvey(): Promise<Survey> {
+    const [{ cluster }, writers, survey] = [this.#options, this.shared?.writers, noDaemonSurvey(this.#failure)];
+    const entries = await writers?.read({ signal: this.#abortStore.signal }).catch(() => undefined);
+    if (cluster === undefined || entries === undefined) return survey;
+    return withFacts(survey, cluster.name, { lease: summarizeLease(entries, writers!.clockAheadMs) });
   }
 
   #openStore(): Promise<ObjectStore> {
@@ -198,15 +196,14 @@ export class DaemonMonitor implements AsyncDisposable {
     ));
   }
 
-  /** Observes the services, or the repository if no daemon runs. With `confirm`, cached states are first checked against the store. */
-  async #observe(confirm?: true): Promise<Observation> {
+  /** Surveys the services, or the repository if no daemon runs. With `confirm`, cached states are first checked against the store. */
+  async #survey(confirm?: true): Promise<Survey> {
     const daemon = this.#daemon;
-    if (daemon === undefined) return (await this.#standby?.observe()) ?? partialObservation([]);
+    if (daemon === undefined) return (await this.#standby?.survey()) ?? NOTHING_SURVEYED;
     const { cluster, stateDir } = this.#options;
     const hostFailures = cluster === undefined ? [] : await readHostFilesFailures(stateDir);
     const isDiskFull = this.#disk.problem === 'disk-full';
-    const observing = observeServices(daemon.bus, {
-      nowMs: Date.now(),
+    const surveying = surveyServices(daemon.bus, {
       isAlone: true,
       confirm,
       factsOf: async (reported) => {
@@ -226,20 +223,14 @@ export class DaemonMonitor implements AsyncDisposable {
         return { report };
       },
     });
-    const observed = await (isDiskFull ? answerWithin(observing, FULL_DISK_WAIT_MS) : observing);
-    if (observed !== undefined && observed.clusters > 0) return observed;
-    if (observed !== undefined && (await this.#hasLostItsCluster(daemon))) {
-      return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { state: 'removed' } } }] };
+    const survey = (await (isDiskFull ? answerWithin(surveying, FULL_DISK_WAIT_MS) : surveying)) ?? blindSurvey([]);
+    if (survey.clusters.size > 0) return survey;
+    if (survey.extent === 'complete' && (await this.#hasLostItsCluster(daemon))) {
+      return blindSurvey([{ id: 'no-daemon', facts: { state: 'removed' } }]);
     }
     // NATS did not respond, or reported no cluster. Check etcd directly, so that an outage of etcd is still reported.
-    const etcdFindings = daemon.specs().flatMap((spec) =>
-      judgeHealth({ members: this.#pollMembers(spec) }, { nowMs: Date.now() }).map((problem) => ({
-        cluster: spec.name,
-        problem,
-      })),
-    );
-    const others = observed ?? partialObservation([]);
-    return { ...others, findings: [...others.findings, ...etcdFindings] };
+    const clusters = new Map(daemon.specs().map((spec) => [spec.name, { members: this.#pollMembers(spec) }]));
+    return { ...survey, clusters };
   }
 
   /** Returns whether `cluster remove` has removed this daemon's only cluster. The daemon then keeps running with nothing to do. */

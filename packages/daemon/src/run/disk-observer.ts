@@ -9,7 +9,7 @@ import {
 import { surveyCluster } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
-import type { Observation } from '@etcd-ops/alerting';
+import { withFacts, type Survey } from '@etcd-ops/alerting';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { readStateProblems } from './state-problems.ts';
 import { readDatabaseBytes } from './storage-estimate.ts';
@@ -43,8 +43,8 @@ export class DiskObserver {
     this.#sizeDueMs = monotonicMs() + SIZE_POLL_MS;
   }
 
-  /** Adds the problems of the disks and of the state directory to an observation. */
-  async addTo(observation: Observation, signal: AbortSignal): Promise<Observation> {
+  /** Adds the problems of the disks and of the state directory to a survey. */
+  async addTo(survey: Survey, signal: AbortSignal): Promise<Survey> {
     const [cluster, disk] = [this.#cluster, await readHostDisk(this.#stateDir)];
     // A reserve of 0 turns off the checks for low disk space, which are the only use of the database size.
     if (cluster !== undefined && disk?.reserveBytes !== 0 && monotonicMs() >= this.#sizeDueMs) {
@@ -60,17 +60,15 @@ export class DiskObserver {
     problems.push(...(await readStateProblems(this.#stateDir)));
     this.problem = problems[0]?.id;
     // On a full disk, omit the problem `no-daemon`, because its advice to check NATS would be misleading.
-    const others = observation.findings.filter(
-      ({ problem }) => problem.id !== 'no-daemon' || this.problem !== 'disk-full',
-    );
+    const others = survey.problems.filter(({ id }) => id !== 'no-daemon' || this.problem !== 'disk-full');
     const isHostDiskKnown = disk !== undefined && (this.#databaseBytes.size > 0 || disk.reserveBytes === 0);
     return {
-      ...observation,
-      findings: [...problems.map((problem) => ({ cluster: cluster?.name, problem })), ...others],
+      ...(cluster === undefined ? survey : withFacts(survey, cluster.name, { found: problems })),
+      problems: cluster === undefined ? [...problems, ...others] : others,
       // An alert is resolved only if the state of its disk is known.
       wouldShow: (alert) => {
         if (alert.id === 'etcd-disk-low') return memberDisks?.isKnown === true;
-        return alert.id in DISK_PROBLEMS ? isHostDiskKnown : observation.wouldShow(alert);
+        return alert.id in DISK_PROBLEMS ? isHostDiskKnown : survey.wouldShow?.(alert);
       },
     };
   }

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 import { readFingerprints, recordDiffers, type HealthProblem } from '@etcd-ops/health';
-import { readHostRecovery, withRecovery } from '@etcd-ops/health/recovery';
+import { readHostRecovery } from '@etcd-ops/health/recovery';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs, orError, readClusterRecord, responseTimeout, type Clock } from '@etcd-ops/core';
-import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/alerting';
+import { withFacts, type repositoryLog, type Survey } from '@etcd-ops/alerting';
 import type { FenceFiles, WriterPoll } from '@etcd-ops/writer';
 import { readHostFilesFailures } from './host-files-alert.ts';
 
@@ -22,6 +22,9 @@ export interface HostProblemsOptions {
 const KEEP_REPORTING_MS = 180_000;
 const RECIPIENTS_PERIOD_MS = 60_000;
 const TIMEOUT_MS = 5_000;
+
+/** The survey of a host that runs no services, and knows nothing about the cluster. */
+export const NOTHING_SURVEYED: Survey = { clusters: new Map(), problems: [], extent: 'standby' };
 
 /** Returns a problem if this host is fenced, or cannot read its fence file. In both cases, it writes no backups. */
 export async function readFenceProblems(files: FenceFiles): Promise<HealthProblem[]> {
@@ -81,12 +84,12 @@ export class HostProblems {
    * Adds this host's problems to the result of a health check. If the host is fenced, only these problems are reported, because its etcd
    * may be a clone of the real cluster.
    */
-  async addTo(observe: () => Promise<Observation>, { isStandby }: { isStandby: boolean }): Promise<Observation> {
+  async addTo(survey: () => Promise<Survey>, { isStandby }: { isStandby: boolean }): Promise<Survey> {
     const { cluster, fenceFiles, clock } = this.#options;
     const problems = await readFenceProblems(fenceFiles);
     const mayWrite = problems.length === 0;
     // `readFenceProblems` reports a fenced host as `not-captured`.
-    const others = problems.some(({ id }) => id === 'not-captured') ? partialObservation([]) : await observe();
+    const others = problems.some(({ id }) => id === 'not-captured') ? NOTHING_SURVEYED : await survey();
     if (isStandby && mayWrite) {
       problems.push(...(await this.#compareRecipients()), ...(await readHostFilesProblems(this.#options.stateDir)));
     }
@@ -95,19 +98,12 @@ export class HostProblems {
       if (monotonicMs(clock) - seenMs > KEEP_REPORTING_MS) this.#seenMs.delete(id);
     }
     const recovery = await readHostRecovery(cluster.name, clock.now());
-    // `withRecovery` keeps the order of the problems and may append one, so the index leads back to each problem's finding.
-    const explained = withRecovery(
-      others.findings.map(({ problem }) => problem),
-      recovery,
-    )
-      .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
-      // Every host has a record of an unfinished recovery, so a standby leaves that problem to the active daemon.
-      .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
+    // Every host has a record of an unfinished recovery, so a standby needs it only to explain what it has seen itself.
+    const needsRecovery = !isStandby || others.clusters.has(cluster.name);
     return {
-      ...others,
-      isCurrent: others.isCurrent && mayWrite,
-      findings: [...explained, ...problems.map((problem) => ({ cluster: cluster.name, problem }))],
-      wouldShow: (alert) => (isStandby && this.#seenMs.has(alert.id)) || others.wouldShow(alert),
+      ...withFacts(others, cluster.name, { found: problems, ...(needsRecovery && { recovery }) }),
+      isConfirmed: others.isConfirmed !== false && mayWrite,
+      wouldShow: (alert) => (isStandby && this.#seenMs.has(alert.id)) || others.wouldShow?.(alert),
     };
   }
 

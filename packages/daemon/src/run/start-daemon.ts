@@ -26,7 +26,7 @@ import {
   type ServiceContext,
 } from '@etcd-ops/service-kit';
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
-import { createWatcherService, forgetFirstStart, watcherSettings } from '@etcd-ops/watcher';
+import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
 import { FenceFiles, reviewCluster, withFences } from '@etcd-ops/writer';
 import type { ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
 import { BacklogCheck } from '../backlog/backlog-check.ts';
@@ -92,8 +92,6 @@ export interface DaemonOptions {
   nats?: NatsAccess | undefined;
   /** True if this daemon runs with --standby, and is starting because it was elected as the active daemon. */
   isElected?: boolean;
-  /** Until when another daemon was active. This daemon's uploads cannot have been overdue before that time. */
-  othersWroteUntilMs?: number;
   uploadPause?: ServiceContext['uploadPause'];
   /** The error with which the private NATS has repeatedly stopped the daemon. If it is set, the NATS data directory is moved aside. */
   keepsFailing?: unknown;
@@ -169,9 +167,6 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     return await applyClusters(bus, clusters, mayPrune, unsized);
   };
   await apply(options.clusters, options.unsized);
-  if (options.othersWroteUntilMs !== undefined) {
-    for (const { name } of options.clusters) await forgetFirstStart(bus, name, options.othersWroteUntilMs);
-  }
 
   const metrics = createMetrics('etcd-ops');
   options.addMetrics?.(metrics);

@@ -69,12 +69,6 @@ export class Candidate implements AsyncDisposable {
     return this.#lastWriter?.doubt;
   }
 
-  /** When another daemon last renewed or ended its lease, by this host's clock. */
-  get othersWroteUntilMs(): number {
-    const { writers, own } = this.#options;
-    return writers.lastRenewalMs({ except: own }) + writers.clockAheadMs;
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#election[Symbol.asyncDispose]();
   }

@@ -20,7 +20,7 @@ import { findLack } from './find-lack.ts';
 export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
   http: { host: string; port: number };
   addMetrics?: DaemonOptions['addMetrics'];
-  start: (options: Pick<DaemonOptions, 'isElected' | 'othersWroteUntilMs' | 'uploadPause'>) => Promise<Daemon>;
+  start: (options: Pick<DaemonOptions, 'isElected' | 'uploadPause'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
   /** Called each time the daemon begins to wait as a standby. Aborting the returned signal ends the wait. */
@@ -145,7 +145,6 @@ async function runDaemon(
   const state = { role: initialRole, isPaused: initialRole !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
-    othersWroteUntilMs: candidate.othersWroteUntilMs,
     uploadPause: () => (state.isPaused ? candidate.doubt : undefined),
   });
   const noteWriterId = async (): Promise<void> => {

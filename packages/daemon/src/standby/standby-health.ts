@@ -3,6 +3,8 @@ import {
   judgeCluster,
   readBackupFacts,
   readRemoteFacts,
+  summarizeLease,
+  type Health,
   type HealthFacts,
   type LastStored,
 } from '@etcd-ops/health';
@@ -17,7 +19,6 @@ import {
   responseTimeout,
   type Clock,
 } from '@etcd-ops/core';
-import type { Invariants } from '@etcd-ops/texts';
 import type { WriterPoll } from '@etcd-ops/writer';
 import { assess } from './standby-observer.ts';
 
@@ -26,12 +27,12 @@ const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
 const TIMEOUT_MS = 30_000;
 
 interface StandbyView {
-  invariants: Invariants;
+  health: Health;
   lastStored: LastStored | undefined;
 }
 
 /**
- * Supplies a standby daemon's Prometheus metrics. It evaluates the cluster's invariants and latest backups in the same way as
+ * Supplies a standby daemon's Prometheus metrics. It evaluates the cluster's outcomes and latest backups in the same way as
  * `etcd-ops status`. The store and etcd are read only during a scrape, and the result is cached.
  */
 export class StandbyHealth {
@@ -58,11 +59,11 @@ export class StandbyHealth {
   async #judge(): Promise<StandbyView | undefined> {
     const facts = await this.#readFacts().catch(() => undefined);
     const nowMs = this.#clock.now();
-    const invariants = facts && judgeCluster(facts, { nowMs }).invariants;
-    const isWell = invariants !== undefined && !Object.values(invariants).includes('no');
+    const health = facts && judgeCluster(facts, { nowMs });
+    const isWell = health !== undefined && Object.values(health.outcomes).every((one) => ['good', 'unknown'].includes(one));
     this.#dueMs = monotonicMs(this.#clock) + PAUSE_MS[isWell ? 'well' : 'otherwise'];
     const backups = facts?.backups instanceof EtcdOpsError ? undefined : facts?.backups;
-    return invariants && { invariants, lastStored: backups?.lastStored };
+    return health && { health, lastStored: backups?.lastStored };
   }
 }
 
@@ -83,5 +84,6 @@ export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): 
   // sequence of backups.
   if (backups.chain?.isSound !== true || backups.later !== undefined) cache.expire();
   const compared = await compareChain(spec, members, backups);
-  return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries)) };
+  const remote = await readRemoteFacts(store, spec.name, entries);
+  return { backups, members, compared, ...remote, lease: summarizeLease(entries, writers.clockAheadMs) };
 }

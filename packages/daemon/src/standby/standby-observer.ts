@@ -5,12 +5,12 @@ import {
   type Assessment,
   type QuotaCache,
 } from '@etcd-ops/health/members';
-import { judgeHealth, type HealthProblem } from '@etcd-ops/health';
-import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
+import { findProblems, OUTAGE_IDS, summarizeLease, type HealthProblem } from '@etcd-ops/health';
+import { failureOf, type ClusterSpec, type LeaseFacts } from '@etcd-ops/bus';
 import { monotonicMs, renewalDueMs, responseTimeout, type Clock } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { partialObservation, type Observation } from '@etcd-ops/alerting';
+import type { Survey } from '@etcd-ops/alerting';
 import type { WriterPoll } from '@etcd-ops/writer';
 
 /** How often a standby reads the daemons' leases in the store. A clean stop of the active daemon is noticed within this time. */
@@ -31,8 +31,9 @@ export class StandbyObserver {
   readonly #etcd;
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
-  /** Since when no daemon has been backing up the cluster, or undefined while one is. An outage of etcd or of the store resets it. */
+  /** Since when no daemon has been backing up the cluster, or undefined while one is. */
   #unattendedSinceMs: number | undefined;
+  #lease: LeaseFacts | undefined;
 
   constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
     this.#etcd = etcd;
@@ -52,39 +53,36 @@ export class StandbyObserver {
     this.#unattendedSinceMs = undefined;
   }
 
-  async observe(): Promise<Observation> {
-    const problems: HealthProblem[] = [];
-    // While the store is unreachable, keep the last known state of the other daemons. Do not send an alert about the store, because the
-    // most recently active daemon sends that alert.
+  async survey(): Promise<Survey> {
+    const found: HealthProblem[] = [];
+    // While the store is unreachable, the last known state of the other daemons stays.
     await this.#readWriters().catch((error: unknown) => {
-      problems.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
+      found.push({ id: 'store-unreadable', facts: { failure: failureOf(error) } });
     });
-    const sinceMs = this.#unattendedSinceMs;
+    const [name, sinceMs] = [this.#spec.name, this.#unattendedSinceMs];
     // Another daemon is active, so only a loss of quorum is reported here.
     if (sinceMs === undefined) {
-      // Skip the quorum check while the store is unreachable. Without the store, this standby cannot see whether the active daemon has
-      // already sent an alert about the quorum.
-      const quorumProblems = problems.length === 0 ? await this.#checkQuorum() : [];
-      this.#hasNoQuorum = quorumProblems.length > 0;
-      return partialObservation(
-        quorumProblems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })),
-      );
+      // Without the store, this standby cannot see whether the active daemon has already sent an alert about the quorum.
+      const lost = found.length === 0 ? await this.#checkQuorum() : [];
+      this.#hasNoQuorum = lost.length > 0;
+      return { clusters: new Map(this.#hasNoQuorum ? [[name, { found: lost }]] : []), problems: [], extent: 'standby' };
     }
     // No daemon is active, so this standby reports the state of etcd and of the store itself.
-    const nowMs = monotonicMs(this.#clock);
-    problems.push(...judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }));
+    const members = await this.#etcd.assess(this.#spec);
     const { refusal } = this.#writers;
     if (refusal !== undefined) {
-      problems.push({ id: 'not-stored', facts: { failure: { of: 'delta', ...failureOf(refusal) } } });
+      found.push({ id: 'not-stored', facts: { failure: { of: 'delta', ...failureOf(refusal) } } });
     }
-    const findings = problems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true }));
-    // These problems explain why no standby has taken over. Without one, a failover that takes too long is reported as `no-daemon`.
-    const isExplained = problems.some(({ id }) =>
-      ['store-unreadable', 'not-stored', 'etcd-unreachable', 'no-quorum', 'quorum-unknown'].includes(id),
-    );
-    if (isExplained) this.#unattendedSinceMs = nowMs;
-    const isStuck = !isExplained && nowMs - sinceMs > TAKEOVER_MS;
-    return partialObservation(isStuck ? [...findings, { problem: { id: 'no-daemon', facts: {} } }] : findings);
+    // An outage of etcd or of the store explains why no standby has taken over.
+    const isExplained =
+      found.length > 0 ||
+      findProblems({ members }, { nowMs: this.#clock.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
+    const isStuck = !isExplained && monotonicMs(this.#clock) - sinceMs > TAKEOVER_MS;
+    return {
+      clusters: new Map([[name, { members, found, lease: this.#lease }]]),
+      problems: isStuck ? [{ id: 'no-daemon', facts: {} }] : [],
+      extent: 'standby',
+    };
   }
 
   /**
@@ -101,7 +99,7 @@ export class StandbyObserver {
     }
     // Report only a confirmed loss of quorum. If this host's member is merely partitioned from the others, the loss is not confirmed, and
     // no alert is sent while another daemon is active.
-    return judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
+    return findProblems({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
       ({ id }) => id === 'no-quorum',
     );
   }
@@ -113,6 +111,7 @@ export class StandbyObserver {
     const isAttended = entries.some(
       (one) => one.record.state === 'writes' && renewalDueMs(one) > this.#writers.storeNowMs,
     );
+    this.#lease = summarizeLease(entries, this.#writers.clockAheadMs);
     this.#unattendedSinceMs = isAttended ? undefined : (this.#unattendedSinceMs ?? nowMs);
   }
 }

@@ -36,6 +36,7 @@ import {
   type FoundRecord,
 } from './recorded-facts.ts';
 import { DELETION_ALARM_MS } from '../health-limits.ts';
+import type { GapFacts } from '../problems/repository-problems.ts';
 import { alarmPins, type AlarmPin } from './alarm-pins.ts';
 import { findDifferingStandbys } from './shared-settings.ts';
 
@@ -50,7 +51,7 @@ export interface BackupFacts {
    * The revisions that are recorded as restorable, but are missing from the backups, oldest first. `timeline` is set only for a gap in one
    * of the cluster's earlier timelines.
    */
-  gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
+  gaps: (GapFacts & { since?: string | undefined })[];
   /** Describes changes that were captured after `end` but cannot be restored. */
   later?: string | undefined;
   damaged: readonly DamagedEntry[];
@@ -136,8 +137,11 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
       .filter((gap) => gap.timeline === timeline?.timeline || isPromisedOrPinned(gap, inventory))
       .map(({ timeline: gapTimeline, after, before }) => {
         if (gapTimeline !== timeline?.timeline) return { timeline: gapTimeline, after, before };
-        const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
-        return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
+        const [since, endedAt] = [
+          ranges.find(({ to }) => to === after)?.toTimeMs,
+          ranges.find(({ from }) => from === before)?.fromTimeMs,
+        ].map((timeMs) => (timeMs === undefined ? undefined : new Date(timeMs).toISOString()));
+        return { after, before, since, endedAt };
       }),
     later: later && describeLater(later),
     damaged: [...inventory.damaged, ...(chain?.damaged ?? [])],

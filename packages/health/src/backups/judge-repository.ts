@@ -1,4 +1,4 @@
-import { failureOf } from '@etcd-ops/bus';
+import { failureOf, type LeaseFacts } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   standingRetentions,
@@ -27,8 +27,8 @@ export interface LiveHead {
 export interface RepositoryContext {
   nowMs: number;
   live?: LiveHead | undefined;
-  /** The newest revision of etcd that the daemon has recorded. It substitutes for `live`. */
-  writerHead?: { revision: number; at: string } | undefined;
+  /** The revisions at which the daemons have seen etcd substitute for `live`. */
+  lease?: LeaseFacts | undefined;
   limits?: AgeLimits | undefined;
 }
 
@@ -159,7 +159,7 @@ function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: st
  * show whether backups are late or the cluster is idle.
  */
 function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext): HealthProblem[] {
-  const { nowMs, live, writerHead, limits = {} } = context;
+  const { nowMs, live, lease, limits = {} } = context;
   const { maxAgeMs, maxDeltaAgeMs } = limits;
   const problems: HealthProblem[] = [];
   if (maxAgeMs !== undefined) {
@@ -169,7 +169,8 @@ function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext)
   // An idle cluster produces no deltas, so the age limit does not apply while the backups have etcd's newest revision.
   if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
     // Without `live`, the writer record may show until when etcd was still at the backed-up revision.
-    const idleSeenMs = live === undefined && writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
+    const idle = live === undefined ? lease?.seen.findLast(({ revision }) => revision === end.revision) : undefined;
+    const idleSeenMs = idle === undefined ? 0 : Date.parse(idle.at);
     const overdue = olderThan(Math.max(end.timeMs, Math.min(idleSeenMs, nowMs)), maxDeltaAgeMs, nowMs);
     if (overdue !== undefined) problems.push({ id: 'not-stored', ...overdue, facts: { limitMs: maxDeltaAgeMs } });
   }

@@ -12,7 +12,8 @@ import { z } from 'zod';
 
 /** The settings that are read from `cluster.json`. Others are ignored, so that a file written by a newer version can be read, too. */
 const settingsSchema = z.object({
-  snapshots: z.object({ deltaPeriodMs: z.number() }).optional(),
+  timezone: z.string().optional(),
+  snapshots: z.object({ deltaPeriodMs: z.number(), schedule: z.string().optional() }).optional(),
   encryption: z
     .object({ recipients: z.array(z.string()).optional(), recipientsFile: z.string().optional() })
     .optional(),

@@ -1,7 +1,8 @@
 import { noticesSchema, type LoggedAlert } from '@etcd-ops/bus';
 import { etcdSilentMs, isLiveWriter, noticesPrefix, type ObjectStore, type WriterEntry } from '@etcd-ops/core';
 import type { HealthFacts } from '../health-facts.ts';
-import { OUTAGE_IDS } from '../problems/problem-rules.ts';
+import { summarizeLease } from '../lease-facts.ts';
+import { OUTAGE_IDS } from '../outcome-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
 /** If etcd's last recorded response is older than this, etcd was unreachable, because a daemon queries it at shorter intervals. */
@@ -11,25 +12,27 @@ const TOLERANCE_MS = 10_000;
 
 /**
  * Reads the backup daemon's state from the repository, for a standby or a workstation that cannot query the daemon. `writers` are the
- * writer records. Returns the etcd revision that the active daemon saw last (`writerHead`), and its firing alerts about an etcd
- * outage or undelivered notifications.
+ * writer records. Returns what they show about the lease, and the firing alerts about an etcd outage or undelivered notifications.
  */
 export async function readRemoteFacts(
   store: ObjectStore,
   cluster: string,
   writers: readonly WriterEntry[],
-): Promise<Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>> {
+): Promise<Pick<HealthFacts, 'lease' | 'found' | 'alertedOutage'>> {
   const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
   const outage = firing.find((alert) => OUTAGE_IDS.includes(alert.id) && !isEtcdBack(alert, writers));
   // An alert that advises `--resume` is about an unfinished recovery.
-  const alertedOutage = outage && { since: outage.beganAt, isOfRecovery: outage.command.includes('--resume') };
-  if (writer === undefined) return { alertedOutage };
-  const { headRevision: revision, seenAt: at } = writer.record;
-  const since = firing.find(({ id }) => id === 'alerts-undelivered')?.beganAt;
+  const isOfRecovery = outage?.command.includes('--resume') === true;
+  const alertedOutage = outage && {
+    since: outage.beganAt,
+    isOfRecovery,
+    ...(isOfRecovery && outage.severity === 'warning' && { excusedSince: outage.beganAt }),
+  };
+  const since = writer && firing.find(({ id }) => id === 'alerts-undelivered')?.beganAt;
   return {
+    lease: summarizeLease(writers),
     alertedOutage,
-    writerHead: revision === undefined ? undefined : { revision, at },
     found: since === undefined ? [] : [{ id: 'alerts-undelivered', since, facts: {} }],
   };
 }

@@ -18,7 +18,7 @@ export { soundEndpoints, chooseBackupMembers } from './backup-members.ts';
 export { describeEtcd } from './describe-etcd.ts';
 export { findMajorityElsewhere, partitionedError } from './entry-points.ts';
 export { type EtcdHealth, askMembers, describeMembers } from './etcd-health.ts';
-export { databaseBytes, isAlmostFull, withProblemTimes } from './judge-members.ts';
+export { databaseBytes, isAlmostFull, outageStart, withProblemTimes } from './judge-members.ts';
 export {
   type ClusterFacts,
   type EndpointFacts,

@@ -2,6 +2,7 @@ import type { EtcdFacts } from '@etcd-ops/bus';
 import { DEFAULT_QUOTA_BYTES } from '@etcd-ops/core';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 import { isVoteWanted } from './advice.ts';
+import { OUTAGE_IDS } from '../outcome-rules.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
 type Member = EtcdFacts['members'][number];
@@ -29,10 +30,19 @@ export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
   return problems.map((problem) => ({ ...problem, since: etcd.problemsSince?.[problem.id] }));
 }
 
-/** Adds the time at which each member problem was first seen, carrying it over from the previous poll (`before`). */
+/**
+ * Adds the time at which each member problem was first seen, carrying it over from the previous poll (`before`). All kinds of outage count
+ * as one.
+ */
 export function withProblemTimes(etcd: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
-  const times = judgeMembers(etcd).map(({ id }) => [id, before?.problemsSince?.[id] ?? etcd.at] as const);
+  const sinceOf = (id: string) => (OUTAGE_IDS.includes(id) ? outageStart(before) : before?.problemsSince?.[id]);
+  const times = judgeMembers(etcd).map(({ id }) => [id, sinceOf(id) ?? etcd.at] as const);
   return times.length === 0 ? etcd : { ...etcd, problemsSince: Object.fromEntries(times) };
+}
+
+/** Returns since when the watcher has seen etcd silent or without a quorum. */
+export function outageStart(etcd: EtcdFacts | undefined): string | undefined {
+  return etcd?.silentSince ?? OUTAGE_IDS.flatMap((id) => etcd?.problemsSince?.[id] ?? [])[0];
 }
 
 function names(members: readonly Member[]): string[] {

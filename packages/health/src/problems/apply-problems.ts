@@ -3,7 +3,6 @@ import { problemKind } from './problem-kind.ts';
 
 export const APPLY_PROBLEMS = {
   'cluster-forgotten': problemKind<{ name: string }>({
-    severity: 'critical',
     page: 'compose-fleet.md#the-machine-is-lost',
     describe: ({ name }) => ({
       message: {
@@ -19,7 +18,6 @@ export const APPLY_PROBLEMS = {
   }),
 
   'apply-failed': problemKind<{ file: string; message: LocalizedText }>({
-    severity: 'warning',
     page: 'compose-fleet.md#change-something',
     describe: ({ file, message }) => ({
       message: { en: `${file} was not applied: ${message.en}.`, zh: `${file} 未能应用：${message.zh}。` },

@@ -43,7 +43,6 @@ const HISTORY_LOST = { en: 'etcd restarted without its previous data.', zh: 'etc
 /** The message and advice for each health problem about lost or deleted keys. A pin stops retention from deleting the earlier state. */
 export const DATA_PROBLEMS = {
   'keys-lost': problemKind<{ keys: number; keysBefore: number } & Before>({
-    severity: 'critical',
     state: 'keys-lost',
     page: 'diverged.md#most-keys-are-gone',
     describe: ({ keys, keysBefore, ...before }) => ({
@@ -60,7 +59,6 @@ export const DATA_PROBLEMS = {
   }),
 
   'cluster-replaced': problemKind<{ clusterId: string; clusterIdBefore: string } & Before>({
-    severity: 'critical',
     page: 'diverged.md#a-fork-after-a-restore',
     describe: ({ clusterId, clusterIdBefore, ...before }) => ({
       message: {
@@ -72,7 +70,6 @@ export const DATA_PROBLEMS = {
   }),
 
   deletion: problemKind<DeletionFacts>({
-    severity: 'critical',
     page: 'deleted.md#an-alarm-reports-a-deletion',
     describe: (alarm) => {
       const { id = '', what, name = '', keys = 0, command } = alarm;
@@ -99,7 +96,6 @@ export const DATA_PROBLEMS = {
   }),
 
   'more-deletions': problemKind<{ count: number }>({
-    severity: 'critical',
     page: 'deleted.md#an-alarm-reports-a-deletion',
     describe: ({ count }) => ({
       message: {

@@ -65,7 +65,6 @@ function describeUncomparedBacklog({ host, path }: SetAsideFacts): ProblemTexts 
 /** Problems with the disks that hold a daemon's state directory or etcd's data. They can be detected only on the affected host. */
 export const DISK_PROBLEMS = {
   'changes-dropped': problemKind<Omit<DiskFacts, 'freeBytes'> & { bytes: number }>({
-    severity: 'warning',
     page: PAGE,
     describe: ({ host, path, bytes }) => ({
       message: {
@@ -82,7 +81,6 @@ export const DISK_PROBLEMS = {
   }),
 
   'nats-set-aside': problemKind<SetAsideFacts>({
-    severity: 'warning',
     page: 'faults.md#changes-that-are-set-aside',
     describe: (facts) => {
       const describeBacklog = facts.differs === true ? describeDifferingBacklog : describeUncomparedBacklog;
@@ -99,7 +97,6 @@ export const DISK_PROBLEMS = {
 
   /** `path` is the default state directory of version 0.11, and `target` is the current default. */
   'state-not-moved': problemKind<{ host: string; path: string; target: string; reason: LocalizedText }>({
-    severity: 'warning',
     page: 'storage.md#the-state-directory',
     describe: ({ host, path, target, reason }) => ({
       message: {
@@ -115,7 +112,6 @@ export const DISK_PROBLEMS = {
   }),
 
   'disk-full': problemKind<DiskFacts>({
-    severity: 'critical',
     page: PAGE,
     describe: ({ host, path, freeBytes }) => ({
       message: {
@@ -132,7 +128,6 @@ export const DISK_PROBLEMS = {
 
   /** `evictionPercent` is set if the kubelet's eviction threshold is higher than the reserved disk space. */
   'disk-low': problemKind<DiskFacts & { neededBytes: number; evictionPercent?: number }>({
-    severity: 'warning',
     page: PAGE,
     describe: ({ host, path, freeBytes, neededBytes, evictionPercent }) => {
       const [free, needed] = [formatBytes(freeBytes), formatBytes(neededBytes)];
@@ -159,7 +154,6 @@ export const DISK_PROBLEMS = {
   }),
 
   'etcd-disk-low': problemKind<DiskFacts & { member: string; neededBytes: number }>({
-    severity: 'warning',
     page: PAGE,
     describe: ({ host, member, path, freeBytes, neededBytes }) => ({
       message: {

@@ -86,7 +86,6 @@ function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts
 export const ETCD_PROBLEMS = {
   /** A split brain. Each entry of `sides` lists the member names of one of the separate clusters. */
   split: problemKind<{ sides: string[][]; states?: SideOutline[] }>({
-    severity: 'critical',
     state: 'corrupt',
     page: 'members-split.md',
     describe: ({ sides, states = [] }) => {
@@ -107,7 +106,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'no-quorum': outageKind<Voters>({
-    severity: 'critical',
     state: 'no-quorum',
     page: QUORUM_PAGE,
     describe: (facts) => {
@@ -132,7 +130,6 @@ export const ETCD_PROBLEMS = {
 
   /** The error is not called `failure`, because a problem with a `failure` counts as a consequence of an outage. */
   'etcd-unreachable': outageKind<{ reason?: Failure; isNeverReached?: true }>({
-    severity: 'critical',
     state: 'not-captured',
     page: QUORUM_PAGE,
     describe: ({ reason, isNeverReached }) => {
@@ -153,7 +150,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'majority-elsewhere': problemKind<{ members: string[] }>({
-    severity: 'warning',
     state: 'member-down',
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
@@ -171,7 +167,6 @@ export const ETCD_PROBLEMS = {
 
   /** If `alerted` is set, the only evidence is a daemon's alert, and no member was queried. */
   'quorum-unknown': outageKind<Voters & { alerted?: { isOfRecovery: boolean } }>({
-    severity: 'warning',
     state: 'quorum-unknown',
     page: QUORUM_PAGE,
     describe: (facts) =>
@@ -196,7 +191,6 @@ export const ETCD_PROBLEMS = {
 
   /** `members` lists the members whose data differs from the majority's. It is empty if they have not been identified. */
   corrupt: problemKind<{ members: string[] }>({
-    severity: 'critical',
     state: 'corrupt',
     page: MEMBER_PAGE,
     describe: ({ members }) =>
@@ -220,7 +214,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'refuses-writes': problemKind({
-    severity: 'critical',
     state: 'refuses-writes',
     page: SPACE_PAGE,
     describe: () => ({
@@ -234,13 +227,11 @@ export const ETCD_PROBLEMS = {
   }),
 
   'member-address': problemKind<AddressFacts>({
-    severity: 'warning',
     page: MEMBERS_PAGE,
     describe: (facts) => diagnosisTexts(diagnoseAddress(facts)),
   }),
 
   'member-returned': problemKind<{ members: string[] }>({
-    severity: 'warning',
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
@@ -256,7 +247,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'member-joining': problemKind<JoinFacts>({
-    severity: 'warning',
     page: MEMBER_PAGE,
     describe: (facts) => diagnosisTexts(diagnoseJoin(facts)),
   }),
@@ -266,7 +256,6 @@ export const ETCD_PROBLEMS = {
    * `foreign` lists those at whose address a different cluster runs, and `hanging` those that accept connections but do not respond.
    */
   'member-down': problemKind<Voters & { cutOff: string[]; foreign?: string[]; hanging?: string[] }>({
-    severity: 'warning',
     state: 'member-down',
     page: MEMBER_PAGE,
     describe: ({ members, cutOff, voters, foreign = [], hanging = [] }) => {
@@ -306,7 +295,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'almost-full': problemKind<{ bytes: number; quotaBytes: number }>({
-    severity: 'warning',
     state: 'almost-full',
     page: SPACE_PAGE,
     describe: ({ bytes, quotaBytes }) => {
@@ -323,7 +311,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'near-default-quota': problemKind<{ percent: number }>({
-    severity: 'warning',
     page: SPACE_PAGE,
     describe: ({ percent }) => ({
       message: {
@@ -339,7 +326,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'member-removed': problemKind<{ members: string[] }>({
-    severity: 'warning',
     page: MEMBERS_PAGE,
     describe: ({ members }) => ({
       message: {
@@ -355,7 +341,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'member-behind': problemKind<{ members: string[] }>({
-    severity: 'warning',
     page: MEMBERS_PAGE,
     describe: ({ members }) => ({
       message: {

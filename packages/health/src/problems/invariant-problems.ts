@@ -137,7 +137,6 @@ function describePendingRetention({ host, destination, retentions, isEdit, isUnk
 export const INVARIANT_PROBLEMS = {
   /** Reports a failed invariant that no other problem explains. */
   'invariant-broken': problemKind<{ invariant: InvariantId }>({
-    severity: 'critical',
     page: INVARIANTS_PAGE,
     describe: ({ invariant }) => {
       const { en, zh } = INVARIANT_TEXTS[invariant];
@@ -153,7 +152,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'recipients-changed': problemKind<{ recipients: string[] }>({
-    severity: 'warning',
     page: REPAIRS_PAGE,
     describe: ({ recipients }) => ({
       message: {
@@ -165,7 +163,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'backups-lost': problemKind<{ what: string }>({
-    severity: 'warning',
     page: REPAIRS_PAGE,
     describe: ({ what }) =>
       what === 'histories'
@@ -193,7 +190,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'record-missing': problemKind({
-    severity: 'warning',
     page: REPAIRS_PAGE,
     describe: () => ({
       message: {
@@ -214,7 +210,6 @@ export const INVARIANT_PROBLEMS = {
 
   /** `channel` and `reason` are known only on the host that sends the notifications. */
   'alerts-undelivered': problemKind<{ channel?: string; reason?: string }>({
-    severity: 'warning',
     page: 'notifications.md',
     describe: ({ reason }) => ({
       message: {
@@ -230,7 +225,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'settings-weakened': problemKind<WeakenedFacts>({
-    severity: 'warning',
     page: SETTINGS_PAGE,
     describe: (facts) => {
       const { what, host, pendingSince } = facts;
@@ -260,7 +254,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'standby-differs': problemKind<{ host: string; settings: readonly string[] }>({
-    severity: 'warning',
     page: SETTINGS_PAGE,
     describe: ({ host, settings }) => ({
       message: {
@@ -276,7 +269,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'restart-needed': problemKind<{ file: string; settings: readonly string[] }>({
-    severity: 'warning',
     page: SETTINGS_PAGE,
     describe: ({ file, settings }) => ({
       message: {
@@ -292,7 +284,6 @@ export const INVARIANT_PROBLEMS = {
   }),
 
   'recipients-differ': problemKind<{ host: string }>({
-    severity: 'warning',
     page: SETTINGS_PAGE,
     describe: ({ host }) => ({
       message: {

@@ -3,7 +3,7 @@ import { ERROR_CODES, EtcdOpsError, type ErrorCode, type Remedy, renderOn } from
 import { oneLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 
-/** A problem is `critical` if the cluster does not serve requests, data is lost, or new changes are not backed up. */
+/** A problem is `critical` only while it explains a critical outcome. */
 export const SEVERITIES = ['critical', 'warning'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
@@ -49,7 +49,6 @@ export interface ProblemTexts {
 }
 
 export interface ProblemKind<Facts> {
-  severity: Severity;
   state?: ClusterState;
   /** The page or section of the manual, as a path below `docs/operations`. The Chinese translation of the page has the same anchor. */
   page: `${string}.md${string}`;

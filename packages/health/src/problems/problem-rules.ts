@@ -1,22 +1,10 @@
-import type { InvariantId } from '@etcd-ops/texts';
-import { NATS_NODE_MS } from '../health-limits.ts';
+import { NATS_NODE_MS, OUTAGE_MS, RECOVERY_MS } from '../health-limits.ts';
+import { OUTAGE_IDS } from '../outcome-rules.ts';
 import type { HealthProblem, ProblemId } from './problem.ts';
 
-/**
- * How a kind of health problem becomes an alert, and how it affects the invariants. Examples of invariants are `etcd` (it serves), `chain`
- * (the newest backup is restorable) and `history` (the backups follow this etcd).
- */
+/** How a kind of health problem becomes an alert. */
 export interface ProblemRule {
-  /** The invariant that fails as long as this problem lasts. */
-  breaks?: InvariantId;
-  /**
-   * An invariant that this problem fails only in some cases. For example, damage may affect just the old backups. If the invariant has
-   * failed, this problem is reported as the reason.
-   */
-  explains?: InvariantId;
-  /** The invariants that cannot be reported as passed as long as the problem lasts. */
-  obscures?: readonly InvariantId[];
-  /** How long the alert is pending before it fires. */
+  /** How long the alert is pending before it fires. An outcome whose time limit has passed has waited already, and fires at once. */
   delayMs: number;
   /** Problems in the same group share one alert. By default, each kind of problem is its own group. */
   group?: string;
@@ -50,140 +38,101 @@ export interface ProblemRule {
  */
 type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
 /** A rule with overrides: `on` holds the values that apply when the problem has a failure of a given class. */
-type RuleWithOverrides = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
+type RuleWithOverrides = Partial<ProblemRule> & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
 
-/**
- * An alert delay that is longer than a leader election or the restart of a single member. It is short enough to leave 30 seconds for
- * detecting the problem and delivering the alert.
- */
-const ELECTION_MS = 25_000;
 /** An alert delay for problems that also trigger an event notification. The event has more details, so the delay lets it arrive first. */
 const AFTER_EVENT_MS = 20_000;
 /** An alert delay that allows for the reboot of a host. */
 const REBOOT_MS = 150_000;
 const MINUTE_MS = 60_000;
 
-export const OUTAGE_IDS: readonly string[] = ['no-quorum', 'etcd-unreachable', 'quorum-unknown'] satisfies ProblemId[];
 // The names of groups, for `causes`. A problem with `per` forms one group for each value, such as `service-missing/watcher`.
 const NO_WATCHER = '/service-missing/watcher';
 const NO_UPLOADER = '/service-missing/uploader';
 const UNCAPTURED = [...OUTAGE_IDS, 'not-captured'];
 
-const RULES: Readonly<Record<ProblemId, RuleWithOverrides>> = {
-  split: { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION_MS },
-  'no-quorum': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION_MS },
-  'etcd-unreachable': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION_MS },
-  'majority-elsewhere': { obscures: ['etcd', 'history'], delayMs: MINUTE_MS },
-  'quorum-unknown': { obscures: ['etcd', 'history'], delayMs: ELECTION_MS, causes: ['no-quorum', 'etcd-unreachable'] },
-  corrupt: { breaks: 'etcd', delayMs: ELECTION_MS },
-  'refuses-writes': { breaks: 'etcd', delayMs: 0 },
-  'member-address': { delayMs: MINUTE_MS },
-  'member-returned': { delayMs: MINUTE_MS },
-  'member-joining': { delayMs: MINUTE_MS },
+/** The rules that differ from the default, which is an alert of its own after one minute. */
+const RULES: Readonly<Partial<Record<ProblemId, RuleWithOverrides>>> = {
+  split: { delayMs: OUTAGE_MS },
+  'no-quorum': { delayMs: OUTAGE_MS },
+  'etcd-unreachable': { delayMs: OUTAGE_MS },
+  'quorum-unknown': { delayMs: OUTAGE_MS, causes: ['no-quorum', 'etcd-unreachable'] },
+  corrupt: { delayMs: OUTAGE_MS },
+  'refuses-writes': { delayMs: 0 },
   'member-down': { extent: 'members', delayMs: REBOOT_MS },
-  'almost-full': { breaks: 'etcd', delayMs: MINUTE_MS },
-  'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE_MS },
-  'member-removed': { delayMs: MINUTE_MS },
   'member-behind': { delayMs: REBOOT_MS },
-  // The alert is delayed for longer than a normal recovery takes.
-  'recovery-unfinished': { delayMs: 10 * MINUTE_MS },
+  'recovery-unfinished': { delayMs: RECOVERY_MS },
 
-  // Until a user accepts the data loss, a restore refuses to treat the newest backup as the cluster's state.
-  'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT_MS },
-  'cluster-replaced': { obscures: ['history'], delayMs: AFTER_EVENT_MS },
+  'keys-lost': { delayMs: AFTER_EVENT_MS },
+  'cluster-replaced': { delayMs: AFTER_EVENT_MS },
   deletion: { per: 'id', delayMs: AFTER_EVENT_MS },
-  'more-deletions': { delayMs: MINUTE_MS },
 
   'no-daemon': { delayMs: 45_000 },
-  'daemon-changing': { delayMs: MINUTE_MS },
   // After an outage of all hosts, the record of every standby daemon has expired. The delay gives the standbys time to boot, in any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT_MS, causes: ['member-down'] },
-  // The delay leaves time to copy new certificates or keys to one machine after another.
-  'machine-unable': { per: 'host', delayMs: MINUTE_MS },
-  'lease-refused': { delayMs: MINUTE_MS, causes: ['storing'] },
-  'repository-disputed': { obscures: ['history'], delayMs: ELECTION_MS },
-  'nats-empty': { delayMs: MINUTE_MS },
+  'machine-unable': { per: 'host', },
+  'lease-refused': { causes: ['storing'] },
+  'repository-disputed': { delayMs: OUTAGE_MS },
   // `judgeNodes` reports the problem only after `NATS_NODE_MS`, so the whole delay is that of a reboot.
   'nats-degraded': { per: 'node', delayMs: REBOOT_MS - NATS_NODE_MS },
-  'service-missing': { per: 'service', delayMs: MINUTE_MS },
+  'service-missing': { per: 'service', },
   'services-unknown': { delayMs: REBOOT_MS },
-  'repository-gone': { breaks: 'chain', obscures: ['keys', 'records'], delayMs: ELECTION_MS, group: 'storing' },
+  'repository-gone': { delayMs: OUTAGE_MS, group: 'storing' },
   'not-captured': {
-    breaks: 'history',
-    delayMs: MINUTE_MS,
     causes: [NO_WATCHER],
-    on: { store: { group: 'storing' }, access: { causes: [] }, rival: { delayMs: ELECTION_MS } },
+    on: { store: { group: 'storing' }, access: { causes: [] }, rival: { delayMs: OUTAGE_MS } },
   },
   'not-stored': {
-    breaks: 'history',
-    delayMs: ELECTION_MS,
+    delayMs: OUTAGE_MS,
     group: 'storing',
     causes: [...UNCAPTURED, NO_UPLOADER, NO_WATCHER],
   },
   // When an outage ends, a task that failed because of it is still reported as failed until the task runs again.
   'backup-fails': {
-    explains: 'chain',
-    obscures: ['history'],
-    delayMs: MINUTE_MS,
     group: 'storing',
     on: { outage: { delayMs: 3 * MINUTE_MS } },
   },
   'task-fails': {
     per: 'task',
-    delayMs: MINUTE_MS,
     on: { outage: { delayMs: 10 * MINUTE_MS }, store: { delayMs: 3 * MINUTE_MS, causes: ['storing'] } },
   },
-  'no-answer': { obscures: ['history'], delayMs: MINUTE_MS, causes: [NO_WATCHER] },
-  'mirror-differs': { per: 'mirror', delayMs: MINUTE_MS },
-  'first-backup': { breaks: 'chain', delayMs: 4 * MINUTE_MS, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
+  'no-answer': { causes: [NO_WATCHER] },
+  'mirror-differs': { per: 'mirror', },
+  'first-backup': { delayMs: 4 * MINUTE_MS, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
 
   // The result of a repository scan is cached for a minute, so the alert fires only after two failed scans in a row.
-  'store-unreadable': { obscures: ['chain', 'history', 'keys', 'records'], delayMs: 90_000, group: 'storing' },
-  'no-backup': { breaks: 'chain', delayMs: MINUTE_MS },
-  damaged: { explains: 'chain', delayMs: MINUTE_MS },
-  'newest-not-restorable': { breaks: 'chain', delayMs: MINUTE_MS },
-  'other-cluster': { breaks: 'history', delayMs: MINUTE_MS },
-  'key-wrong': { breaks: 'keys', delayMs: MINUTE_MS },
-  'full-old': { delayMs: MINUTE_MS },
-  'check-fails': { delayMs: MINUTE_MS },
-  'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT_MS },
-  'not-proven': { delayMs: MINUTE_MS },
-  gap: { extent: 'after', delayMs: MINUTE_MS },
+  'store-unreadable': { delayMs: 90_000, group: 'storing' },
+  'proof-failed': { delayMs: AFTER_EVENT_MS },
+  gap: { extent: 'after', },
   // The delay gives NTP time to correct a clock after a boot or a clock jump.
   'clocks-differ': { delayMs: 10 * MINUTE_MS },
   // After NTP has corrected a fast clock, the future dates soon become past dates. S3 accepts a clock error of at most 15 minutes.
   'future-dates': { delayMs: 15 * MINUTE_MS },
-  'check-warns': { delayMs: MINUTE_MS },
 
-  'cluster-forgotten': { per: 'name', delayMs: MINUTE_MS },
+  'cluster-forgotten': { per: 'name', },
   'apply-failed': { extent: 'since', delayMs: 0 },
 
-  'invariant-broken': { per: 'invariant', delayMs: MINUTE_MS, causes: [...UNCAPTURED, 'storing'] },
-  'recipients-changed': { breaks: 'keys', delayMs: 4 * MINUTE_MS, causes: [...OUTAGE_IDS, 'storing', NO_UPLOADER] },
+  'invariant-broken': { per: 'invariant', causes: [...UNCAPTURED, 'storing'] },
+  'recipients-changed': { delayMs: 4 * MINUTE_MS, causes: [...OUTAGE_IDS, 'storing', NO_UPLOADER] },
   'backups-lost': { per: 'what', extent: 'since', delayMs: 0 },
-  'record-missing': { breaks: 'records', delayMs: MINUTE_MS, causes: ['storing'] },
-  'alerts-undelivered': { per: 'channel', breaks: 'alerts', delayMs: 0, isFleetWide: true },
+  'record-missing': { causes: ['storing'] },
+  'alerts-undelivered': { per: 'channel', delayMs: 0, isFleetWide: true },
   'settings-weakened': { per: 'what', delayMs: 0 },
   // The delay leaves time to edit and restart the hosts one after another.
   'standby-differs': { per: 'host', delayMs: 30 * MINUTE_MS },
   'restart-needed': { delayMs: 30 * MINUTE_MS },
-  'recipients-differ': { per: 'host', delayMs: MINUTE_MS },
+  'recipients-differ': { per: 'host', },
 
   'changes-dropped': { per: 'host', delayMs: 0 },
   'nats-set-aside': { per: 'host', delayMs: 0 },
-  'state-not-moved': { per: 'host', delayMs: MINUTE_MS },
+  'state-not-moved': { per: 'host', },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
-  'disk-low': { group: 'disk', per: 'host', delayMs: MINUTE_MS },
+  'disk-low': { group: 'disk', per: 'host', },
   // The alert is delayed, because a running defragmentation uses extra disk space only temporarily.
   'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE_MS },
 
-  'store-is-local': { delayMs: MINUTE_MS },
-  'certificate-expires': { delayMs: MINUTE_MS },
-  'tls-file-unreadable': { delayMs: MINUTE_MS },
-  'copy-late': { per: 'destination', delayMs: MINUTE_MS },
-  'mirror-silent': { per: 'mirror', delayMs: MINUTE_MS },
-  'retention-stands': { delayMs: MINUTE_MS },
-  'nothing-proven': { delayMs: MINUTE_MS },
+  'copy-late': { per: 'destination', },
+  'mirror-silent': { per: 'mirror', },
 };
 
 /**
@@ -201,7 +150,7 @@ const CAUSES_OF_FAILURES: Readonly<Record<FailureClass, readonly string[]>> = {
 
 /** Returns the alerting rule for a problem, adjusted for the class of its failure. */
 export function ruleOf(problem: HealthProblem): ProblemRule {
-  const { on, ...rule } = RULES[problem.id];
+  const { on, ...rule } = { delayMs: MINUTE_MS, ...RULES[problem.id] };
   const failure = failureClassOf(problem);
   return failure === undefined ? rule : { ...rule, causes: CAUSES_OF_FAILURES[failure], ...on?.[failure] };
 }

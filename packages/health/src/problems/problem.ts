@@ -3,7 +3,7 @@ import { DATA_PROBLEMS } from './data-problems.ts';
 import { DISK_PROBLEMS } from './disk-problems.ts';
 import { ETCD_PROBLEMS } from './etcd-problems.ts';
 import { INVARIANT_PROBLEMS } from './invariant-problems.ts';
-import { SEVERITIES, type ProblemKind } from './problem-kind.ts';
+import { SEVERITIES, type ProblemKind, type Severity } from './problem-kind.ts';
 import { RECOVERY_PROBLEMS } from './recovery-problems.ts';
 import { REPOSITORY_PROBLEMS } from './repository-problems.ts';
 import { SERVICE_PROBLEMS } from './service-problems.ts';
@@ -40,12 +40,15 @@ export type HealthProblem = {
   };
 }[ProblemId];
 
+/** A problem with the severity that it carries. `isOverdue` is set if it is critical because the time limit of its outcome has passed. */
+export type JudgedProblem = HealthProblem & { severity: Severity; isOverdue?: true };
+
 export function kindOf(id: ProblemId): ProblemKind<HealthProblem['facts']> {
   return KINDS[id] as ProblemKind<HealthProblem['facts']>;
 }
 
-export function mostUrgentFirst(problems: readonly HealthProblem[]): HealthProblem[] {
-  const rank = ({ id }: HealthProblem): number =>
-    SEVERITIES.indexOf(kindOf(id).severity) * PROBLEM_IDS.length + PROBLEM_IDS.indexOf(id);
+export function mostUrgentFirst(problems: readonly JudgedProblem[]): JudgedProblem[] {
+  const rank = ({ id, severity }: JudgedProblem): number =>
+    SEVERITIES.indexOf(severity) * PROBLEM_IDS.length + PROBLEM_IDS.indexOf(id);
   return problems.toSorted((left, right) => rank(left) - rank(right));
 }

@@ -11,6 +11,8 @@ export interface RecoveryFacts {
   /** The flags for connecting to the hosts. */
   hostFlags: string[];
   step: string;
+  /** When the recovery first began. An outage that it causes is no emergency for `RECOVERY_MS` from then. */
+  beganAt?: string | undefined;
   /** What is currently stopped by the recovery. `starting` means that etcd was started but has not responded yet. */
   stopped: 'etcd' | 'kubernetes' | 'starting' | 'nothing';
 }
@@ -51,7 +53,6 @@ export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
 
 export const RECOVERY_PROBLEMS = {
   'recovery-unfinished': problemKind<RecoveryFacts>({
-    severity: 'warning',
     page: 'cluster-lost.md#after-an-interruption',
     describe: describeRecovery,
   }),

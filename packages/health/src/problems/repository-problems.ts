@@ -16,9 +16,15 @@ interface CheckFailure {
   remedy: Remedy;
 }
 
-function checkKind(severity: 'critical' | 'warning') {
-  return problemKind<CheckFailure>({
-    severity,
+export interface GapFacts {
+  timeline?: number;
+  after: number;
+  before?: number | undefined;
+  /** When the backups resumed. */
+  endedAt?: string | undefined;
+}
+
+const CHECK_KIND = problemKind<CheckFailure>({
     page: CHECK_PAGE,
     describe: ({ check, message, remedy }) => ({
       message,
@@ -27,13 +33,11 @@ function checkKind(severity: 'critical' | 'warning') {
       command: check.startsWith('recovery.') ? ['check', '--recovery'] : ['check'],
     }),
   });
-}
 
 /** The problems of the stored backups. */
 export const REPOSITORY_PROBLEMS = {
   /** `isOfServices` is true if the command has read the store, but the services cannot. */
   'store-unreadable': problemKind<{ failure: Failure; isOfServices?: boolean }>({
-    severity: 'critical',
     page: 'monitoring.md#backups-stand-still',
     describe: ({ failure, isOfServices = false }) => {
       const { cause, remedy } = describeCause(failure);
@@ -50,7 +54,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'no-backup': problemKind({
-    severity: 'critical',
     page: 'monitoring.md#the-backups-are-gone',
     describe: () => ({
       message: {
@@ -67,7 +70,6 @@ export const REPOSITORY_PROBLEMS = {
 
   /** `isUnavailable` is set if the store refuses to return the file, which may be intact. */
   damaged: problemKind<{ count: number; key: string; reason: string; isUnavailable?: true }>({
-    severity: 'critical',
     page: BROKEN_PAGE,
     describe: ({ count, key, reason, isUnavailable }) => ({
       message: {
@@ -84,7 +86,6 @@ export const REPOSITORY_PROBLEMS = {
 
   /** `later` describes what was captured after `revision`. `isDiverged` means that several histories follow that revision. */
   'newest-not-restorable': problemKind<{ revision: number; later?: string; isDiverged?: true }>({
-    severity: 'critical',
     page: BROKEN_PAGE,
     describe: ({ revision, later, isDiverged }) =>
       isDiverged
@@ -114,7 +115,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'other-cluster': problemKind<{ stored: string; live: string }>({
-    severity: 'critical',
     page: 'diverged.md#two-clusters-one-repository',
     describe: ({ stored, live }) => ({
       message: {
@@ -130,7 +130,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'key-wrong': problemKind<{ reason?: string | undefined }>({
-    severity: 'critical',
     page: 'encryption.md#the-key-is-missing',
     describe: ({ reason }) => ({
       message: {
@@ -146,7 +145,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'full-old': problemKind<{ limitMs: number }>({
-    severity: 'critical',
     page: 'monitoring.md#backups-stand-still',
     describe: ({ limitMs }) => ({
       message: {
@@ -161,14 +159,13 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  'check-fails': checkKind('critical'),
+  'check-fails': CHECK_KIND,
 
   /**
    * `damage` is set if the test restore failed because backup files are damaged. Damage has no problem id of its own, because alerts and
    * the exit code of `check` depend on the id `proof-failed`.
    */
   'proof-failed': problemKind<{ reason?: LocalizedText | undefined; damage?: FoundDamage | undefined }>({
-    severity: 'warning',
     state: 'proof-failed',
     page: 'proofs.md#a-proof-failed',
     describe: ({ reason, damage }) =>
@@ -188,7 +185,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'not-proven': problemKind<{ limitMs: number }>({
-    severity: 'warning',
     state: 'not-proven',
     page: 'proofs.md#test-the-backups-by-hand',
     describe: ({ limitMs }) => ({
@@ -205,8 +201,7 @@ export const REPOSITORY_PROBLEMS = {
    * Revisions are missing from the backups. `after` and `before` are the revisions on either side of the newest gap. `timeline` is set only
    * if that gap is in one of the cluster's earlier timelines.
    */
-  gap: problemKind<{ count: number; timeline?: number; after: number; before?: number | undefined }>({
-    severity: 'warning',
+  gap: problemKind<GapFacts & { count: number }>({
     page: 'retention.md#lost-backups',
     describe: ({ count, timeline, after, before }) => {
       const [from, to] = [formatCount(after), before === undefined ? undefined : formatCount(before)];
@@ -225,7 +220,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'clocks-differ': problemKind<ClockSkew>({
-    severity: 'warning',
     page: 'restore.md#a-wrong-clock',
     describe: ({ host, aheadSeconds }) => {
       const seconds = formatCount(Math.abs(aheadSeconds));
@@ -245,7 +239,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'future-dates': problemKind<{ count: number; key: string }>({
-    severity: 'warning',
     page: CHECK_PAGE,
     describe: ({ count, key }) => ({
       message: {
@@ -260,5 +253,5 @@ export const REPOSITORY_PROBLEMS = {
     }),
   }),
 
-  'check-warns': checkKind('warning'),
+  'check-warns': CHECK_KIND,
 };

@@ -1,4 +1,5 @@
 import type { Failure, StandingFailure } from '@etcd-ops/bus';
+import type { Surface } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
 import { generalTexts } from '@etcd-ops/texts/failures';
 import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
@@ -110,14 +111,35 @@ const STARTING: ProblemTexts = {
   },
   command: ['status'],
 };
+const SUSPENDED: ProblemTexts = {
+  message: {
+    en: 'The backups of this cluster are suspended, so new changes are not backed up.',
+    zh: '此集群的备份已暂停，新的变更不会被备份。',
+  },
+  advice: {
+    en: 'To continue them, set `suspend: false` in the EtcdBackup. Then check the status:',
+    zh: '要继续备份，请在 EtcdBackup 中设置 `suspend: false`，然后再次查询：',
+  },
+  command: ['status'],
+};
+
+/** A missing daemon does not show that etcd is lost, so this is only the alternative. */
+function ifLost(say: Surface): LocalizedText {
+  const [recover, restore] = [say.command('recover', 'quorum'), say.command('restore')];
+  return {
+    en: `If the etcd hosts are lost, ${recover} rebuilds the cluster, and ${restore} restores a single data directory. Both need only the backups.`,
+    zh: `若 etcd 的主机已丢失，${recover} 可重建集群，${restore} 可恢复单个数据目录，两者都只需要备份。`,
+  };
+}
+
 const NO_DAEMON: ProblemTexts = {
   message: {
     en: 'No daemon responds on this host, so new changes may not be backed up.',
     zh: '本机没有守护进程响应，新的变更可能没有备份。',
   },
   advice: (say) => ({
-    en: `Start \`etcd-ops snapshot\` or its service again on the backup host. If the cluster is lost, ${say.command('restore')} needs only the backups.`,
-    zh: `请在执行备份的主机上重新启动 \`etcd-ops snapshot\` 或其服务。若集群已丢失，${say.command('restore')} 只需要备份即可恢复。`,
+    en: `Start \`etcd-ops snapshot\` or its service again on the backup host. ${ifLost(say).en}`,
+    zh: `请在执行备份的主机上重新启动 \`etcd-ops snapshot\` 或其服务。${ifLost(say).zh}`,
   }),
   lead: { en: 'To compare the backups with etcd:', zh: '将备份与 etcd 比较：' },
   command: ['check'],
@@ -137,6 +159,7 @@ const NO_DAEMON_STATES = {
   starting: STARTING,
   'fleet-silent': FLEET_SILENT,
   unattended: UNATTENDED,
+  suspended: SUSPENDED,
 };
 
 /** What a repository's lease shows about the daemon that was active last. */
@@ -170,10 +193,7 @@ function describeLastDaemon({ host, state }: LastDaemon): ProblemTexts {
   return {
     ...NO_DAEMON,
     message: { en: `The daemon on ${host} ${en} backed up.`, zh: `${host} 上的守护进程${zh}备份。` },
-    advice: (say) => ({
-      en: `${step.en} If the cluster is lost, ${say.command('restore')} needs only the backups.`,
-      zh: `${step.zh}若集群已丢失，${say.command('restore')} 只需要备份即可恢复。`,
-    }),
+    advice: (say) => ({ en: `${step.en} ${ifLost(say).en}`, zh: `${step.zh}${ifLost(say).zh}` }),
   };
 }
 
@@ -219,7 +239,6 @@ export const SERVICE_PROBLEMS = {
     last?: LastDaemon;
     unreached?: Failure;
   }>({
-    severity: 'critical',
     page: STALLED_PAGE,
     describe: ({ failure, state, last, unreached }) => {
       if (unreached !== undefined) return describeUnreached(unreached);
@@ -231,7 +250,6 @@ export const SERVICE_PROBLEMS = {
 
   /** `releasedBy` is the host whose daemon has just released the lease. Without it, the problem is about this host's daemon. */
   'daemon-changing': problemKind<{ releasedBy?: string }>({
-    severity: 'warning',
     page: STALLED_PAGE,
     describe: ({ releasedBy: host }) => ({
       message:
@@ -256,7 +274,6 @@ export const SERVICE_PROBLEMS = {
    * the store. Neither is at fault here: the same work succeeds on another machine.
    */
   'machine-unable': problemKind<{ host: string; services: string[]; reason?: Failure }>({
-    severity: 'warning',
     page: 'compose-fleet.md#a-second-machine',
     describe: ({ host, services, reason }) => {
       const cause = reason && describeCause(reason).cause;
@@ -276,7 +293,6 @@ export const SERVICE_PROBLEMS = {
 
   /** `storeFlags` has the flags that connect to the backup store. It is empty if no running restorer service knows the store's address. */
   'nats-empty': problemKind<{ storeFlags: string[] }>({
-    severity: 'critical',
     page: 'fleet.md#nats-is-lost',
     describe: ({ storeFlags }) => {
       const store =
@@ -299,7 +315,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'service-missing': problemKind<{ service: string; isOfDaemon?: true }>({
-    severity: 'critical',
     page: STALLED_PAGE,
     describe: ({ service, isOfDaemon }) => {
       const { en, zh } = CONSEQUENCES[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
@@ -313,7 +328,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'nats-degraded': problemKind<{ node: string; isDown: boolean }>({
-    severity: 'warning',
     page: 'fleet.md#three-nats-nodes',
     describe: ({ node, isDown }) => ({
       message: {
@@ -329,7 +343,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'services-unknown': problemKind<{ services: string[]; unreached?: Failure }>({
-    severity: 'warning',
     page: STALLED_PAGE,
     describe: ({ services, unreached }) =>
       unreached !== undefined
@@ -348,7 +361,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'repository-gone': problemKind<{ destination?: string }>({
-    severity: 'critical',
     state: 'backup-fails',
     page: 'monitoring.md#the-backups-are-gone',
     describe: ({ destination }) => {
@@ -370,7 +382,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'not-captured': problemKind<{ failure?: FailedTask }>({
-    severity: 'critical',
     state: 'not-captured',
     page: CAPTURE_PAGE,
     describe: ({ failure }) =>
@@ -391,7 +402,6 @@ export const SERVICE_PROBLEMS = {
 
   /** `limitMs` is set if the user specified the limit. `isQueued` is set if the changes are known to reach NATS. */
   'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number; isQueued?: boolean }>({
-    severity: 'critical',
     state: 'not-stored',
     page: STALLED_PAGE,
     describe: ({ failure, limitMs, isQueued = false }) => {
@@ -412,14 +422,12 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'backup-fails': problemKind<{ failure: FailedTask }>({
-    severity: 'critical',
     state: 'backup-fails',
     page: STALLED_PAGE,
     describe: describeFailedTask,
   }),
 
   'no-answer': problemKind({
-    severity: 'warning',
     state: 'no-answer',
     page: CAPTURE_PAGE,
     describe: () => ({
@@ -434,14 +442,12 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'task-fails': problemKind<{ failure: FailedTask }>({
-    severity: 'warning',
     state: 'task-fails',
     page: STALLED_PAGE,
     describe: describeFailedTask,
   }),
 
   'mirror-differs': problemKind<{ mirror: string; keys: number }>({
-    severity: 'warning',
     page: 'mirror.md#are-both-sides-equal',
     describe: ({ mirror, keys }) => ({
       message: {
@@ -457,7 +463,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'first-backup': problemKind({
-    severity: 'warning',
     state: 'first-backup',
     page: STALLED_PAGE,
     describe: () => ({

@@ -11,7 +11,6 @@ function nameCertificate(kind: string, endpoint: string): LocalizedText {
 /** The problems that do no harm yet, but will when the backups are needed, such as an expiring certificate. */
 export const UPKEEP_PROBLEMS = {
   'store-is-local': problemKind<{ folder: string; mistakenFor: string }>({
-    severity: 'warning',
     page: 'copies.md#the-backups-stayed-on-the-host',
     describe: ({ folder, mistakenFor }) => {
       const { message, remedy } = describeMistakenFolder(folder, mistakenFor);
@@ -25,7 +24,6 @@ export const UPKEEP_PROBLEMS = {
   }),
 
   'certificate-expires': problemKind<{ kind: string; endpoint: string; endsAt: string }>({
-    severity: 'warning',
     page: 'monitoring.md#health-of-the-clusters',
     describe: ({ kind, endpoint, endsAt }) => {
       const { en, zh } = nameCertificate(kind, endpoint);
@@ -45,7 +43,6 @@ export const UPKEEP_PROBLEMS = {
   }),
 
   'tls-file-unreadable': problemKind<{ path: string }>({
-    severity: 'warning',
     page: 'monitoring.md#health-of-the-clusters',
     describe: ({ path }) => ({
       message: {
@@ -65,7 +62,6 @@ export const UPKEEP_PROBLEMS = {
   }),
 
   'copy-late': problemKind<{ destination: string }>({
-    severity: 'warning',
     page: 'copies.md#off-site-copies',
     describe: ({ destination }) => ({
       message: {
@@ -81,7 +77,6 @@ export const UPKEEP_PROBLEMS = {
   }),
 
   'mirror-silent': problemKind<{ mirror: string }>({
-    severity: 'warning',
     page: 'mirror.md',
     describe: ({ mirror }) => ({
       message: {
@@ -101,7 +96,6 @@ export const UPKEEP_PROBLEMS = {
    * collection has not run.
    */
   'retention-stands': problemKind<{ reader?: string }>({
-    severity: 'warning',
     page: 'retention.md#what-is-kept',
     describe: ({ reader }) => ({
       message: {
@@ -123,7 +117,6 @@ export const UPKEEP_PROBLEMS = {
   }),
 
   'nothing-proven': problemKind({
-    severity: 'warning',
     page: 'encryption.md#nothing-is-proven',
     describe: () => ({
       message: {

@@ -23,7 +23,6 @@ export const WRITER_PROBLEMS = {
    * true if its process runs, but does not respond.
    */
   'standby-down': problemKind<{ host: string; isRecorded?: boolean; isHung?: boolean }>({
-    severity: 'warning',
     page: 'kubernetes.md#back-up-this-kubeadm-cluster',
     describe: ({ host, isRecorded = false, isHung = false }) =>
       isHung
@@ -42,7 +41,6 @@ export const WRITER_PROBLEMS = {
   }),
 
   'lease-refused': problemKind<Omit<LeaseRefusal, 'since'>>({
-    severity: 'warning',
     page: 'locked-buckets.md#the-lease',
     describe: ({ host, reason }) => {
       const { cause } = describeCause(reason);
@@ -62,7 +60,6 @@ export const WRITER_PROBLEMS = {
   }),
 
   'repository-disputed': problemKind<Omit<Dispute, 'before'>>({
-    severity: 'critical',
     page: 'diverged.md#a-cloned-or-reverted-host',
     describe: ({ host, rival, timeline, isSettled }) =>
       isSettled

@@ -41,6 +41,8 @@ const recordSchema = z.object({
   // Version 0.5 writes none of the following fields, and ignores them.
   /** When the step began, by the clock of the machine that ran the command. */
   updatedAt: z.iso.datetime().optional(),
+  /** When the first step began. A resumed run keeps this time. */
+  beganAt: z.iso.datetime().optional(),
   /** The revision of the old cluster when the recovery was planned. */
   liveRevision: z.int().optional(),
   /** The name of the cluster in its backups. */

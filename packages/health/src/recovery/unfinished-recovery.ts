@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { isRecent, parseRecord, RECORD_FILE, stateFlags, typedAction, type HostRecord } from './host-record.ts';
-import { OUTAGE_IDS } from '../problems/problem-rules.ts';
+import { OUTAGE_IDS } from '../outcome-rules.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 import type { RecoveryFacts } from '../problems/recovery-problems.ts';
 
@@ -10,7 +10,9 @@ import type { RecoveryFacts } from '../problems/recovery-problems.ts';
 export function recoveryFactsOf(record: HostRecord): RecoveryFacts {
   const { step, ssh = [] } = record;
   const hostFlags = ssh.length === 0 ? [] : ['--ssh', ssh.join(',')];
-  return { action: typedAction(record), targetFlags: stateFlags(record), hostFlags, step, stopped: stoppedAt(record) };
+  const facts = { action: typedAction(record), targetFlags: stateFlags(record), hostFlags, step };
+  // `recover quorum` begins when etcd is down already, so it excuses nothing.
+  return { ...facts, stopped: stoppedAt(record), beganAt: record.action === 'quorum' ? undefined : record.beganAt };
 }
 
 function stoppedAt({ action, step }: HostRecord): RecoveryFacts['stopped'] {

@@ -19,14 +19,14 @@ export function reportFromStatus(
   status: StatusAnswer['clusters'][number],
   { pins, nowMs }: { pins: readonly string[] | undefined; nowMs: number },
 ): ClusterReport {
-  const { cluster, owner, startedAt, position, last, mirrors, unableMachines, failures = [] } = status;
+  const { cluster, owner, position, last, mirrors, unableMachines, failures = [] } = status;
   // Earlier versions of the restorer service send `position` instead of `durable`, and no schedules. Deltas then count as enabled.
   const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
   const open = alarmsNotUndone(status.deletions?.alarms ?? [], nowMs);
   // An alarm whose pin is known to be gone was cleared with `unpin`.
   const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
-  const report = buildReport({ cluster, owner, startedAt, durable, last, mirrors, deletions, schedules, failures });
+  const report = buildReport({ cluster, owner, durable, last, mirrors, deletions, schedules, failures });
   return { ...report, ...(unableMachines && { unableMachines }) };
 }
 
@@ -40,20 +40,18 @@ export interface ReportParts
   extends
     Pick<ClusterReport, 'cluster' | 'schedules' | 'failures'>,
     Optional<Pick<ClusterReport, 'labels' | 'durable' | 'mirrors' | 'deletions'>>,
-    Optional<Pick<StatusAnswer['clusters'][number], 'owner' | 'startedAt'>> {
+    Optional<Pick<StatusAnswer['clusters'][number], 'owner'>> {
   /** The last finished task of each kind. */
   last: Readonly<Record<string, LastDone>>;
 }
 
 export function buildReport(parts: ReportParts): ClusterReport {
   const { cluster, labels, owner, durable, last, mirrors, deletions, schedules, failures } = parts;
-  const startedAt = owner?.startedAt ?? parts.startedAt;
   const proven = lastProof(last['verify'], last['full'], durable?.timeline);
   return {
     cluster,
     ...(labels === undefined ? {} : { labels }),
     ...(owner === undefined ? {} : { watcher: owner.watcher, watchedSince: owner.since }),
-    ...(startedAt === undefined ? {} : { startedAt }),
     ...(owner?.capture === undefined ? {} : { capture: owner.capture }),
     ...(owner?.leaseRefusal && { leaseRefusal: owner.leaseRefusal }),
     ...(durable === undefined ? {} : { durable }),

@@ -1,5 +1,5 @@
 import type { ClusterReport, StandingFailure } from '@etcd-ops/bus';
-import { judgeHealth } from '../judge-health.ts';
+import { findProblems } from '../find-problems.ts';
 import { CLUSTER_STATES, type ClusterState } from '../problems/problem-kind.ts';
 import { kindOf, type HealthProblem } from '../problems/problem.ts';
 
@@ -25,12 +25,12 @@ export function clusterState(
   nowMs: number,
 ): StateOfCluster {
   const { repository, ...reportWithoutRepository } = report;
-  // Judge the report again without the repository, and keep only the problems that the caller has too.
+  // Search the report again without the repository. A late upload is never the repository's problem.
   const serviceProblems =
     repository === undefined || allProblems.length === 0
       ? allProblems
-      : judgeHealth({ report: reportWithoutRepository }, { nowMs });
-  const problems = serviceProblems.filter(({ id }) => allProblems.some((one) => one.id === id));
+      : findProblems({ report: reportWithoutRepository }, { nowMs });
+  const problems = allProblems.filter(({ id }) => id === 'not-stored' || serviceProblems.some((one) => one.id === id));
   for (const state of CLUSTER_STATES) {
     const cause = problems.find(({ id }) => kindOf(id).state === state);
     if (cause === undefined) continue;

@@ -1,6 +1,5 @@
 import type { EtcdFacts, ClusterReport, StandingFailure } from '@etcd-ops/bus';
-import { parseSchedule } from '@etcd-ops/service-kit/schedules';
-import { CAPTURE_LAG_MS, FULL_LATE_MS, MEMBERS_SILENT_MS, UNSTORED_MS, WATCHER_SILENT_MS } from '../health-limits.ts';
+import { CAPTURE_LAG_MS, MEMBERS_SILENT_MS, WATCHER_SILENT_MS } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
 const BACKUP_KINDS = ['full', 'delta'];
@@ -12,7 +11,7 @@ const BACKUP_KINDS = ['full', 'delta'];
 export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [
     ...judgeCapture(report, nowMs),
-    ...judgeStoring(report, nowMs),
+    ...judgeStoring(report),
     ...judgeOtherTasks(report),
     ...judgeDeletions(report),
     ...judgeMirrors(report),
@@ -67,6 +66,13 @@ export function restorableMs(report: ClusterReport): number | undefined {
   return lacksFull(report) ? undefined : storedUntilMs(report, restorableState(report));
 }
 
+/** Returns when the services last saw etcd at a stored revision. The deltas of a lagging watch are recent, but contain old changes. */
+export function reportedCurrentMs(report: ClusterReport, nowMs: number): number | undefined {
+  const storedMs = restorableMs(report);
+  const { lagMs = 0 } = report.capture ?? {};
+  return storedMs === undefined || lagMs === 0 ? storedMs : Math.min(storedMs, nowMs - lagMs);
+}
+
 /** Returns the time up to which the position `durable` covers all changes. Without a position, the last full snapshot counts. */
 function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
   if (durable === undefined) {
@@ -79,8 +85,8 @@ function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport[
   const times = [durable.at];
   // A position also covers every later time at which etcd was seen to be still at that revision.
   if (capture?.revision !== undefined && capture.timeline === durable.timeline) {
-    const seenAt = capture.watching ? capture.at : capture.etcd?.at;
-    if (seenAt !== undefined && durable.revision >= (capture.headRevision ?? capture.revision)) times.push(seenAt);
+    if (capture.watching && durable.revision >= (capture.headRevision ?? capture.revision)) times.push(capture.at);
+    if (capture.seen?.revision === durable.revision) times.push(capture.seen.at);
     if (capture.idle !== undefined && durable.revision >= capture.idle.revision) times.push(capture.idle.until);
   }
   return Math.max(...times.map((time) => Date.parse(time)));
@@ -94,11 +100,11 @@ export function isCapturing({ capture, schedules }: ClusterReport, nowMs: number
 }
 
 function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
-  const { capture, schedules, watcher, startedAt, failures } = report;
+  const { capture, schedules, watcher, failures } = report;
   // If deltas are disabled, no watcher captures changes.
   if (schedules.deltaPeriodMs === 0) return [];
-  // A watcher that has taken the cluster, or has only just started, may not have reported yet.
-  if (capture === undefined) return (watcher ?? startedAt) === undefined ? [{ id: 'not-captured', facts: {} }] : [];
+  // A watcher that has just taken the cluster may not have reported yet.
+  if (capture === undefined) return watcher === undefined ? [{ id: 'not-captured', facts: {} }] : [];
   if (nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return [{ id: 'no-answer', since: capture.at, facts: {} }];
   const failure = failures.find(({ of }) => of === 'capture');
   // A capture that is still starting, or is waiting for the first full snapshot, has no failure and is not a problem.
@@ -106,9 +112,9 @@ function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [{ id: 'not-captured', since: capture.failingSince ?? failure.at, facts: { failure } }];
 }
 
-/** Returns at most one problem of the uploads: a missing repository, a late upload, a failed task, or a pending first backup. */
-function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
-  const { capture, last, schedules, failures, repository } = report;
+/** Returns at most one problem of the uploads: a missing repository, a failed task, or a pending first backup. */
+function judgeStoring(report: ClusterReport): HealthProblem[] {
+  const { capture, last, failures, repository } = report;
   const goneFailureAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
   const goneSince = capture?.repositoryGoneSince ?? goneFailureAt;
   if (goneSince !== undefined) {
@@ -117,36 +123,16 @@ function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   }
   // If both deltas and full snapshots fail, report the delta failure. It is the more serious one, because it stops the upload of changes.
   const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
-  // Use the services' own record of the upload position to decide whether changes reach the store.
-  const storedMs = storedUntilMs(report, report.durable);
-  if (storedMs === undefined && failure === undefined) {
-    return repository?.restorable === undefined ? [{ id: 'first-backup', facts: {} }] : [];
-  }
-  const facts = failure === undefined ? explainDelay(report) : { failure };
-  if (schedules.deltaPeriodMs === 0) {
-    if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
-  } else if (storedMs !== undefined) {
-    // Allow for a watch that lags behind etcd. Its deltas are uploaded on time, but they contain old changes.
-    const capturedMs = nowMs - (capture?.lagMs ?? 0);
-    // A new watcher cannot know whether etcd has been idle since the last upload, so the limit counts from its start. A failed upload gets
-    // no such allowance.
-    const startedMs = failure === undefined && report.startedAt !== undefined ? Date.parse(report.startedAt) : 0;
-    // The upload is late if either the uploaded state or the captured state is older than the limit.
-    if (nowMs - Math.min(Math.max(storedMs, startedMs), capturedMs) > unstoredLimitMs(schedules.deltaPeriodMs)) {
-      return [{ id: 'not-stored', since: new Date(Math.min(storedMs, capturedMs)).toISOString(), facts }];
-    }
-  }
   if (failure !== undefined) return [failedTaskProblem(failure)];
-  return last['full'] === undefined && lacksFull(report) ? [{ id: 'first-backup', facts: {} }] : [];
-}
-
-/** Returns how old the newest uploaded state may be before it is reported. */
-export function unstoredLimitMs(deltaPeriodMs: number): number {
-  return UNSTORED_MS + 3 * deltaPeriodMs;
+  const isFirst =
+    storedUntilMs(report, report.durable) === undefined
+      ? repository?.restorable === undefined
+      : last['full'] === undefined && lacksFull(report);
+  return isFirst ? [{ id: 'first-backup', facts: {} }] : [];
 }
 
 /** Returns the likely cause of an overdue backup whose task has not failed. */
-function explainDelay({ store, storeOutage, capture, durable }: ClusterReport): {
+export function explainDelay({ store, storeOutage, capture, durable }: ClusterReport): {
   failure?: StandingFailure;
   isQueued?: true;
 } {
@@ -170,17 +156,6 @@ export function failedTaskProblem(failure: StandingFailure): HealthProblem {
     since: failure.since ?? failure.at,
     facts: { failure },
   };
-}
-
-/**
- * Returns whether a scheduled full snapshot is overdue. A snapshot is taken at every tick, even if nothing has changed. A snapshot that has
- * failed permanently is reported as a failure instead.
- */
-function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterReport, nowMs: number): boolean {
-  const full = last['full'];
-  if (full?.ok !== true) return false;
-  const due = parseSchedule(schedule, timezone).next(Date.parse(full.at));
-  return due !== undefined && nowMs - due > FULL_LATE_MS;
 }
 
 /** Reports failed tasks other than captures and backups. A failed restore is omitted, because it changes neither etcd nor backups. */

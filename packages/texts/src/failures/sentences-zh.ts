@@ -132,8 +132,8 @@ const TARGET = {
   },
   CRITICAL_PROBLEM: {
     what: () => '存在严重问题',
-    why: '集群无法提供服务、数据已丢失，或新的变更未受保护。',
-    remedy: '请按 `check` 列出的第一个问题处理。',
+    why: '备份不是最新的或无法恢复、etcd 无法工作，或数据已丢失。',
+    remedy: '请按命令列出的第一个问题处理。',
   },
   DELETION_ALARM: {
     what: () => '有删除触发了告警',

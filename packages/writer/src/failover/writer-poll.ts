@@ -66,12 +66,6 @@ export class WriterPoll {
     return this.#hasSeenRenewal ? this.#clock.now() - this.storeNowMs : 0;
   }
 
-  /** Returns when the last poll saw a lease renewed or ended for the last time, by the store's clock. */
-  lastRenewalMs({ except }: { except: string }): number {
-    const others = this.#entries.filter(({ writer, record }) => writer !== except && record.state !== 'claims');
-    return Math.max(0, ...others.map(({ modifiedAtMs }) => modifiedAtMs));
-  }
-
   noteOutage(): void {
     this.#outage = {};
   }

@@ -22,6 +22,7 @@ import {
   type EtcdOpsError,
   type ObjectStore,
   type RecordPosition,
+  type SeenRevision,
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
@@ -41,7 +42,7 @@ export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 /** The fields of a writer record that describe the writer and the cluster. `RepositoryLease` sets the other fields. */
 export type WriterFacts = Omit<
   WriterRecord,
-  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former' | 'position'
+  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former' | 'earlier' | 'position'
 >;
 
 export interface RepositoryLeaseOptions {
@@ -59,6 +60,8 @@ export interface RepositoryLeaseOptions {
 
 /** The TTL of a writer record in the state `claims`, in which its writer is still checking for competing daemons or fleets. */
 const CLAIM_TTL_MS = 30_000;
+/** With one renewal a minute, these reach back further than the backups may be behind. */
+const EARLIER_HEADS_MAX = 6;
 /**
  * If another daemon or fleet is acquiring the lease at the same time, its record is read again after this pause. If it started first, it
  * has time to finish.
@@ -284,12 +287,14 @@ export class RepositoryLease {
     const firstTimeline = Math.min(this.#firstTimeline, ownFacts.timeline);
     const skew = this.#skewMeter.period && { skew: this.#skewMeter.period };
     const former = this.stored && formerHead(this.stored, ownFacts);
+    const earlier = earlierHeads(this.stored, ownFacts);
     return {
       version: 1,
       kind: 'writer',
       ...ownFacts,
       ...skew,
       ...(former && { former }),
+      ...(earlier.length > 0 && { earlier }),
       firstTimeline,
       state,
       since: this.#since,
@@ -430,6 +435,14 @@ function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['forme
   const seen = due !== undefined && due.revision > headRevision ? due : { revision: headRevision, at: seenAt };
   const hasLostRevisions = timeline < now.timeline && seen.revision > (now.headRevision ?? 0);
   return hasLostRevisions && before.state !== 'claims' ? { timeline, ...seen } : before.former;
+}
+
+/** Returns the last few revisions at which the previous records saw etcd, each with the latest such time. */
+function earlierHeads(before: WriterRecord | undefined, now: WriterFacts): SeenRevision[] {
+  if (before?.timeline !== now.timeline) return [];
+  const { earlier = [], headRevision: revision, seenAt: at } = before;
+  const isSuperseded = revision === undefined || revision === now.headRevision;
+  return isSuperseded ? earlier : [...earlier, { revision, at }].slice(-EARLIER_HEADS_MAX);
 }
 
 /** Returns whether the first writer has been active for longer. The lower id breaks a tie. */

@@ -22,6 +22,7 @@ export interface WriterOfCluster {
     | 'headRevision'
     | 'silentMs'
     | 'due'
+    | 'isOneOff'
     | 'isRemoved'
     | 'isSuspended'
   >;

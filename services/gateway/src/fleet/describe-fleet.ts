@@ -6,7 +6,6 @@ import {
   describeProblem,
   groupOf,
   isCapturing,
-  isProtected,
   judgeCluster,
   unconfigured,
   judgeApply,
@@ -154,7 +153,7 @@ export function describeReport(
 ): FleetCluster {
   const { cluster: name, labels = {}, capture, last, schedules } = report;
   const proven = newestProof(report);
-  const { problems, invariants } = judgeCluster({ report, isChanging }, { nowMs });
+  const { problems, invariants, verdict } = judgeCluster({ report }, { nowMs });
   const { state, since, counts, failure } = clusterState(problems, report, nowMs);
   const restorableTo = restorableMs(report);
   const capturing = isCapturing(report, nowMs);
@@ -180,7 +179,7 @@ export function describeReport(
     problems: described,
     invariants,
     unconfigured: unconfigured({ report }),
-    ...(problems.length === 0 && !isProtected(invariants) && { isUnconfirmed: true }),
+    ...(verdict === 'unknown' && { isUnconfirmed: true }),
     ...(proven === undefined && isProofUnknown(report) && { isProofUnknown: true }),
     state,
     urgency: urgencyOf(described),

@@ -1,6 +1,5 @@
 import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { isAnswerOfChange } from '@etcd-ops/health';
 
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
@@ -92,10 +91,7 @@ export class FleetLines {
       clusters.push(...page.clusters);
       atMs = Math.min(atMs, Date.parse(page.at));
     } while (page.next !== undefined);
-    const isChanging =
-      this.#stateDir !== undefined && (await isAnswerOfChange(this.#stateDir, page.services, clusters));
     return {
-      ...(isChanging && { isChanging }),
       atMs,
       clusters,
       degradedNodes: page.degradedNodes,

@@ -1,4 +1,4 @@
-import { isProofUnknown, judgeHealth } from '@etcd-ops/health';
+import { isProofUnknown, findProblems } from '@etcd-ops/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';
@@ -85,7 +85,7 @@ function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<Backup
   const { capture, durable } = line;
   // Without a current capture, etcd's revision is unknown, and the lag is counted up to the present time.
   const isCaptureCurrent =
-    capture?.watching === true && !judgeHealth({ report: line }, { nowMs }).some(({ id }) => id === 'no-answer');
+    capture?.watching === true && !findProblems({ report: line }, { nowMs }).some(({ id }) => id === 'no-answer');
   const etcdRevision =
     isCaptureCurrent && capture.timeline === durable?.timeline ? (capture.headRevision ?? capture.revision) : undefined;
   const lagMs = Math.max(0, (isCaptureCurrent ? Date.parse(capture.at) : nowMs) - storedUntilMs);

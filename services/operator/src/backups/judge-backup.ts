@@ -1,12 +1,4 @@
-import {
-  clusterState,
-  isWell,
-  judgeCluster,
-  kindOf,
-  ruleOf,
-  type ClusterState,
-  type HealthProblem,
-} from '@etcd-ops/health';
+import { clusterState, judgeCluster, kindOf, ruleOf, type ClusterState, type HealthProblem } from '@etcd-ops/health';
 import type { ClusterReport, ListAnswer } from '@etcd-ops/bus';
 import { INVARIANT_TEXTS, type Invariants } from '@etcd-ops/texts';
 import type { Finding } from '../control/conditions.ts';
@@ -214,7 +206,7 @@ function missingEvidence(
 }
 
 function healthWithoutProblems(invariants: Invariants): Finding {
-  if (isWell(invariants)) {
+  if (invariants.history === 'yes' && invariants.etcd === 'yes') {
     return {
       status: 'True',
       reason: 'Healthy',

@@ -33,6 +33,7 @@ import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
 import { ApplyReview } from './apply-review.ts';
 import { OpenAlarms } from './open-alarms.ts';
+import { LeaseReadings } from './lease-readings.ts';
 import { FleetReader } from './read-fleet.ts';
 import { RepositoryReader } from './read-repository.ts';
 import { RepositoryReadings } from './repository-readings.ts';
@@ -102,7 +103,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     if (change.kind === 'removed') repositories.remove(change.spec.name);
   });
   stop.addEventListener('abort', unsubscribe, { once: true });
-  const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
+  const fleet = new FleetReader(context, () => context.clusters.all(), alarms, { repositories, leases: new LeaseReadings(context) });
   void fleet.reconcile(stop);
   const applyReview = new ApplyReview(context, stop);
   const natsNodes = new NodeWatch();

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   attempts,
-  BUS_READS,
   clusterKey,
   deletionWatches,
   lastDone,
@@ -26,15 +25,15 @@ import {
   type Stored,
 } from '@etcd-ops/bus';
 import { buildReport, locateStore, MESSAGE_LENGTH_MAX, withoutKnownAlarms, withStoreOutages } from '@etcd-ops/health';
-import { fetchAll, monotonicMs } from '@etcd-ops/core';
+import { monotonicMs } from '@etcd-ops/core';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { firstPage } from '../first-page.ts';
-import { handoverReader } from '../handover.ts';
 import { captureFailure, endedFailures, schedulesOf, standing } from '../read-status.ts';
 import { readable } from '../readable.ts';
 import { standingAttempt } from '../standing-attempt.ts';
 import { readInstances, unableMachinesOf } from '../unable-machines.ts';
+import type { LeaseReadings } from './lease-readings.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
@@ -57,8 +56,6 @@ interface Listing {
 interface ClusterRecords {
   /** The instance of the watcher service that captures the cluster's changes, and the last report of that instance. */
   owner?: Owner;
-  /** Set instead of `owner` while a running watcher is about to take the cluster. */
-  startedAt?: string | undefined;
   /** The newest revision that the uploader has uploaded. */
   position?: Position;
   watch?: DeletionWatch;
@@ -74,6 +71,7 @@ export class FleetReader {
   readonly #specs: () => readonly ClusterSpec[];
   readonly #alarms: OpenAlarms;
   readonly #repositories: RepositoryReadings;
+  readonly #leases: LeaseReadings;
   #cachedListing: { at: string; atMs: number; listing: Promise<Listing> } | undefined;
   #servicesAskedMs = 0;
   #services: { atMs: number; running: RunningServices } | undefined;
@@ -82,12 +80,13 @@ export class FleetReader {
     buses: { bus: Bus; ops: Bus },
     specs: () => readonly ClusterSpec[],
     alarms: OpenAlarms,
-    repositories: RepositoryReadings,
+    { repositories, leases }: { repositories: RepositoryReadings; leases: LeaseReadings },
   ) {
     this.#buses = buses;
     this.#specs = specs;
     this.#alarms = alarms;
     this.#repositories = repositories;
+    this.#leases = leases;
   }
 
   /**
@@ -154,13 +153,6 @@ export class FleetReader {
     const clusters = this.#specs().map(
       (spec) => [spec, byCluster.get(clusterKey(spec.name)) ?? emptyRecords()] as const,
     );
-    // A cluster without an owner may be about to be taken by a running watcher, and must not be reported as abandoned.
-    const readHandover = handoverReader(this.#buses.bus);
-    await fetchAll(
-      clusters.filter(([, { owner }]) => owner === undefined),
-      async ([spec, records]) => (records.startedAt = await readHandover(spec)),
-      BUS_READS,
-    );
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
     const watchedSince = new Map(clusters.map(([{ name }, { owner }]) => [name, owner?.since]));
     const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now(), watchedSince) : undefined;
@@ -174,7 +166,7 @@ export class FleetReader {
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
     await this.#repositories.refresh(reports, Date.now(), isShown);
     return {
-      lines: withStoreOutages(reports),
+      lines: withStoreOutages(isShown ? await this.#leases.addTo(reports, Date.now()) : reports),
       alarms: new Map(watches.map(([name, watch]) => [name, watch.alarms.map(({ alarm }) => alarm)])),
     };
   }
@@ -224,7 +216,7 @@ function toClusterReport(
   records: ClusterRecords,
   deletions: ClusterReport['deletions'],
 ): ClusterReport {
-  const { owner, startedAt, position, done, attempts: failedAttempts, mirrors: mirrorEntries } = records;
+  const { owner, position, done, attempts: failedAttempts, mirrors: mirrorEntries } = records;
   const failures = standing(spec, owner, [...captureFailure(owner), ...failedAttempts, ...endedFailures([...done])]);
   const durable = durableState(position, done.get('full'));
   const mirrors = knownMirrors(mirrorEntries, spec.name, Date.now());
@@ -232,7 +224,6 @@ function toClusterReport(
     cluster: spec.name,
     labels: spec.labels,
     owner,
-    startedAt,
     durable,
     last: Object.fromEntries(done),
     mirrors: mirrors.length === 0 ? undefined : mirrors,

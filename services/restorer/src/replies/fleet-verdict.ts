@@ -2,12 +2,10 @@ import {
   describeClusters,
   describeProblem,
   groupOf,
-  isWell,
   judgeApply,
   judgeCluster,
   judgeNodes,
   judgeServices,
-  kindOf,
   restorableState,
   type HealthProblem,
 } from '@etcd-ops/health';
@@ -35,8 +33,8 @@ export function judgeFleet(
   const reports = new Map(fleet.clusters.map((report) => [report.cluster, report]));
   const clusters = names.map((name) => {
     const report = reports.get(name);
-    const { problems, invariants } = judgeCluster({ report }, { nowMs });
-    const state = worstOf([...problems.map(severityOf), isWell(invariants) ? 'well' : 'unknown']);
+    const { problems, verdict } = judgeCluster({ report }, { nowMs });
+    const state = verdict === 'good' ? 'well' : verdict;
     return { name, report, problems, state };
   });
   const installationProblems = [
@@ -69,8 +67,8 @@ export function judgeFleet(
   return { verdict: { state, message, problems: groups.slice(0, PROBLEMS_MAX).map(describeGroup) }, lines };
 }
 
-function severityOf({ id }: HealthProblem): Verdict['state'] {
-  return kindOf(id).severity;
+function severityOf(problem: HealthProblem): Verdict['state'] {
+  return describeProblem(problem, { language: 'en' }).severity;
 }
 
 function worstOf(states: readonly Verdict['state'][]): Verdict['state'] {

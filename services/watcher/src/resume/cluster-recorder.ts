@@ -24,7 +24,7 @@ import {
 import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { SeenHead } from './seen-head.ts';
 
-type Options = Pick<RepositoryLeaseKeeperOptions, 'spec' | 'context'>;
+type Options = Pick<RepositoryLeaseKeeperOptions, 'spec' | 'context'> & { isOneOff?: boolean | undefined };
 type LeaseKeeper = Pick<RepositoryLeaseKeeper, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
 /** The maximum number of writes of etcd's revision between two renewals of the repository's lease, while capture is stalled. */
@@ -37,7 +37,7 @@ export interface RecordedRepositoryLease {
 }
 
 export function createRecordedRepositoryLease(
-  options: Omit<RepositoryLeaseKeeperOptions, 'content'>,
+  options: Omit<RepositoryLeaseKeeperOptions, 'content'> & Options,
 ): RecordedRepositoryLease {
   const recorder: ClusterRecorder = new ClusterRecorder(options, () => repositoryLease);
   const repositoryLease = new RepositoryLeaseKeeper({ ...options, content: recorder });
@@ -212,7 +212,8 @@ export class ClusterRecorder implements RecordContent {
   fields(): ReturnType<RecordContent['fields']> {
     const cluster = this.#clusterFields();
     const { seenAtMs, ...head } = this.#head.fields(cluster.timeline);
-    return { cluster: { ...cluster, ...head }, seenAtMs };
+    const { isOneOff } = this.#options;
+    return { cluster: { ...cluster, ...head, ...(isOneOff && { isOneOff }) }, seenAtMs };
   }
 
   /** Adopts the member list that the uploader records with each full snapshot if deltas are disabled. */

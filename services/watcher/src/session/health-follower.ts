@@ -1,4 +1,4 @@
-import { describeEtcd, urlsFromHere, withProblemTimes, type Assessment } from '@etcd-ops/health/members';
+import { describeEtcd, outageStart, urlsFromHere, withProblemTimes, type Assessment } from '@etcd-ops/health/members';
 import { expiresSoon } from '@etcd-ops/health';
 import { failureOf, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, monotonicMs } from '@etcd-ops/core';
@@ -98,7 +98,8 @@ export class HealthFollower implements Disposable {
   #noteFailure(error: unknown, at: string): void {
     if (this.#facts === undefined) return;
     // The start of an outage is kept from the first failure. Any other error clears it, because etcd has then responded.
-    const { silentSince = at, silentBecause: _earlier, problemsSince: _, ...facts } = this.#facts;
+    const silentSince = outageStart(this.#facts) ?? at;
+    const { silentSince: _since, silentBecause: _earlier, problemsSince: _, ...facts } = this.#facts;
     const isSilent = isEtcdOpsError(error, 'ETCD_UNREACHABLE') || isEtcdOpsError(error, 'ETCD_TIMEOUT');
     this.#publish(isSilent ? { ...facts, silentSince, silentBecause: failureOf(error) } : facts);
   }

@@ -142,6 +142,25 @@ const repositoryReadingSchema = z.object({
   ),
 });
 
+/** What the writer records in a repository show. Without `renewedAt`, no daemon or fleet writes there, or the records are unreadable. */
+const leaseFactsSchema = z.object({
+  /** The revisions at which the writers saw etcd. */
+  seen: z.array(durableStateSchema),
+  /** When the last daemon or fleet began to write, and when it last renewed or ended its lease. */
+  since: isoTimeSchema.exactOptional(),
+  renewedAt: isoTimeSchema.exactOptional(),
+  renewMs: z.number().min(0).exactOptional(),
+  deltaPeriodMs: z.number().min(0).exactOptional(),
+  /** If etcd is down, the outage counts from this time at the latest. */
+  unseenSince: isoTimeSchema.exactOptional(),
+  /** A revision that should have been uploaded by now. */
+  due: durableStateSchema.exactOptional(),
+  /** How far the writer's clock is ahead. The times above are corrected for that. */
+  aheadMs: z.number().exactOptional(),
+  isSuspended: z.literal(true).exactOptional(),
+});
+export type LeaseFacts = z.infer<typeof leaseFactsSchema>;
+
 /**
  * The backup status of one cluster. `capture` is the state of its watch, and `durable` is the newest uploaded revision. `last` has the last
  * finished task of each kind, and `proven` the last test restore.
@@ -152,8 +171,9 @@ export const clusterReportSchema = z.object({
   /** The watcher that captures the cluster, if there is one. */
   watcher: nameSchema.exactOptional(),
   watchedSince: isoTimeSchema.exactOptional(),
-  /** When the capture first began to start. Without `watcher`, it means that a running watcher is about to take the cluster. */
-  startedAt: isoTimeSchema.exactOptional(),
+  /** When the cluster's settings were last changed. Like `lease`, it is sent only while the backups seem to be behind. */
+  registeredAt: isoTimeSchema.exactOptional(),
+  lease: leaseFactsSchema.exactOptional(),
   capture: captureFactsSchema.exactOptional(),
   leaseRefusal: leaseRefusalSchema.exactOptional(),
   durable: durableStateSchema.exactOptional(),

@@ -95,8 +95,6 @@ export const statusAnswerSchema = z.object({
        */
       store: z.record(z.string(), z.unknown()).exactOptional(),
       owner: ownerSchema.exactOptional(),
-      /** Set instead of `owner` while a running watcher is about to take the cluster. It has the meaning of `owner.startedAt`. */
-      startedAt: isoTimeSchema.exactOptional(),
       /** How far the event stream has been uploaded. The next delta begins at this position. */
       position: positionSchema.exactOptional(),
       durable: durableStateSchema.exactOptional(),

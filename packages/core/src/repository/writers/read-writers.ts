@@ -128,9 +128,14 @@ export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
 const RENEWALS = 3;
 const RENEWAL_GRACE_MS = 5_000;
 
+/** Returns the interval at which a running daemon renews this record. It is longer in a large fleet. */
+export function renewalMs({ ttlMs }: WriterRecord): number {
+  return ttlMs / RENEWALS;
+}
+
 /** Returns the time by which a running daemon should have renewed this record. */
 export function renewalDueMs({ record, modifiedAtMs }: Pick<WriterEntry, 'record' | 'modifiedAtMs'>): number {
-  return modifiedAtMs + record.ttlMs / RENEWALS + RENEWAL_GRACE_MS;
+  return modifiedAtMs + renewalMs(record) + RENEWAL_GRACE_MS;
 }
 
 const UPLOAD_MS = 10_000;

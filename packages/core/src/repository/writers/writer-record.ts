@@ -98,6 +98,16 @@ export const writerRecordSchema = lazily(() =>
     /** An etcd revision that should have been uploaded by now, and when it was seen. Later revisions may still be in the backlog. */
     due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
     /**
+     * `headRevision` and `seenAt` of the previous renewals, oldest first. After a long time without writes, only they show until when the
+     * backups were current.
+     */
+    earlier: z
+      .array(z.object({ revision: countField(), at: timeField() }))
+      .max(LIST_MAX)
+      .exactOptional(),
+    /** Set by `snapshot --once`, which nobody expects to keep running. */
+    isOneOff: z.boolean().exactOptional(),
+    /**
      * Set if etcd came back with a lower revision, for example after losing its data. It holds the previous timeline, and the revision that
      * etcd had reached in it.
      */

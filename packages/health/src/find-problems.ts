@@ -1,13 +1,12 @@
 import { failureOf, type ClusterReport, type Failure, type FleetAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
-import { isLostTakeover } from './absent-daemon.ts';
 import type { Assessment } from './members/assessment.ts';
 import { describeEtcd } from './members/describe-etcd.ts';
 import type { HealthFacts } from './health-facts.ts';
-import { NATS_NODE_MS, type AgeLimits } from './health-limits.ts';
-import { isReadingSuperseded, judgeInvariants, unexplained } from './invariants.ts';
+import { currentLimitMs, NATS_NODE_MS } from './health-limits.ts';
+import type { JudgeOptions } from './judge-cluster.ts';
+import { brokenBy, isReadingSuperseded } from './invariants.ts';
 import { judgeMembers } from './members/judge-members.ts';
 import { currentEtcd, hasFullSinceReading, judgeReport } from './report/judge-report.ts';
 import type { BackupFacts } from './backups/backup-facts.ts';
@@ -15,63 +14,38 @@ import { judgeProofs, judgeRepository, type LiveHead } from './backups/judge-rep
 import { judgeUpkeep } from './report/judge-upkeep.ts';
 import { accessFailureOf } from './members/require-facts.ts';
 import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
-import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
+import { PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './members/split-advice.ts';
 import { wasReached } from './members/was-reached.ts';
-import { withRecovery } from './recovery/unfinished-recovery.ts';
 
-export interface Health {
-  /** The result of each invariant, such as "the newest state can be restored": yes, no or unknown. */
-  invariants: Invariants;
-  /** The problems, most urgent first. Each failed invariant has at least one problem. */
-  problems: HealthProblem[];
-}
-
-export interface JudgeOptions {
-  nowMs: number;
-  limits?: AgeLimits | undefined;
-}
-
+const FIRST_BACKUP: HealthProblem = { id: 'first-backup', facts: {} };
 /** The error codes which mean that etcd does not respond at all. */
 const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
 
 /**
- * Evaluates the health of a cluster and its backups, for all commands, pages and alerts. It merges up to three sources: the services'
- * `report`, the current status of the etcd `members`, and the `backups` in the store. If `backups` is absent, it uses the services' own
- * periodic scan of the store (`report.repository`). This file calls that scan the reading.
+ * Finds the problems of a cluster and its backups. It merges up to three sources: the services' `report`, the current status of the etcd
+ * `members`, and the `backups` in the store. If `backups` is absent, it uses the services' own periodic scan of the store
+ * (`report.repository`). This file calls that scan the reading.
  */
-export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health {
+export function findProblems(facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
   const { report } = facts;
   const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
-  const isDueToStartOrStop = (one: HealthProblem): boolean =>
-    one.id === 'not-captured' && (one.facts.failure === undefined || isLostTakeover(one.facts.failure));
-  // While the daemon starts or stops, a capture that has not begun is expected.
-  const runningProblems = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]).filter(
-    (one) => !(facts.isChanging === true && isDueToStartOrStop(one)),
-  );
-  const known = withRecovery([...withBackups(runningProblems, facts, options), ...(facts.found ?? [])], facts.recovery);
-  const invariants = judgeInvariants(facts, known, options.nowMs);
-  // `first-backup` advises waiting, which does not help while etcd cannot be read. It is dropped last, because it fails the check `chain`.
-  const isBlocked = known.some(({ id }) => id === 'etcd-unreachable' || id === 'not-captured');
-  const shown = known.filter(({ id }) => !isBlocked || id !== 'first-backup');
-  return { invariants, problems: mostUrgentFirst([...shown, ...unexplained(invariants, known)]) };
+  const running = [...judgeEtcd(facts, reported, options.nowMs), ...reported];
+  // An outage explains every failure to reach etcd.
+  const hasOutage = running.some(({ id }) => id === 'no-quorum' || id === 'etcd-unreachable');
+  const causes = running.filter((one) => !hasOutage || failureClassOf(one) !== 'outage');
+  const all = [...withBackups(causes, facts, options), ...(facts.found ?? [])];
+  // `first-backup` advises waiting, which does not help while etcd cannot be read.
+  const isBlocked = all.some(({ id }) => id === 'etcd-unreachable' || id === 'not-captured');
+  return all.filter(({ id }) => !isBlocked || id !== 'first-backup');
 }
 
-/** Returns only the problems of `judgeCluster`. */
-export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
-  return judgeCluster(facts, options).problems;
-}
-
-/**
- * Returns the problems of a daemon or fleet as a whole. `services` is undefined if no service has responded. `isChanging` is true for a
- * daemon that has only just begun to start or to stop, and therefore runs only some of its services.
- */
+/** Returns the problems of a daemon or fleet as a whole. `services` is undefined if no service has responded. */
 export function judgeServices(
   services: Readonly<Record<string, boolean>> | undefined,
-  { isFleet, isChanging }: { isFleet?: boolean; isChanging?: boolean | undefined } = {},
+  { isFleet }: { isFleet?: boolean } = {},
 ): HealthProblem[] {
-  if (isChanging === true) return [{ id: 'daemon-changing', facts: {} }];
   if (services === undefined) return [{ id: 'no-daemon', facts: isFleet === true ? { state: 'fleet-silent' } : {} }];
   const problems = Object.keys(services)
     .filter((service) => !services[service])
@@ -132,8 +106,8 @@ function judgeEtcd(facts: HealthFacts, reported: HealthProblem[], nowMs: number)
     watched?.members.every(({ version }) => version === undefined) !== false && lostCapture !== undefined;
   // Without a report, the daemon's alert is the evidence. Silent endpoints are more precise, unless the alert is about a recovery.
   if (alertedOutage !== undefined && report === undefined && (alertedOutage.isOfRecovery || !areEndpointsSilent)) {
-    const { since, ...alerted } = alertedOutage;
-    return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted } }];
+    const { since, isOfRecovery } = alertedOutage;
+    return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted: { isOfRecovery } } }];
   }
   if (problems.some(({ id }) => id === 'no-quorum') || !(areEndpointsSilent || hasWatcherLostEtcd)) return problems;
   return [unreachableProblem(facts, lostCapture?.since)];
@@ -155,21 +129,6 @@ function unreachableProblem(facts: HealthFacts, since: string | undefined): Heal
   };
 }
 
-/** Removes the problems that merely follow from a critical problem. For example, while etcd is down, capture and upload fail too. */
-function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[] {
-  const has = (...ids: ProblemId[]): boolean => problems.some(({ id }) => ids.includes(id));
-  const hasOutage = has('no-quorum', 'etcd-unreachable');
-  const isUncaptured = hasOutage || has('not-captured');
-  return problems.filter((problem) => {
-    const failureClass = failureClassOf(problem);
-    // An outage explains every failure to reach etcd. A stopped capture explains a late upload that has no error of its own.
-    return (
-      !(hasOutage && failureClass === 'outage') &&
-      !(isUncaptured && problem.id === 'not-stored' && failureClass === undefined)
-    );
-  });
-}
-
 /** Adds the problems of the stored backups: from the repository if it was read, and otherwise from the results of the last tasks. */
 function withBackups(running: HealthProblem[], facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
   const { report, members, backups } = facts;
@@ -185,17 +144,21 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   const stored = judgeRepository(backups, {
     ...options,
     live: members && liveHead(members),
-    writerHead: facts.writerHead,
+    lease: facts.lease,
   });
-  if (report === undefined) return [...running, ...stored];
+  if (report === undefined) {
+    // A daemon that has only just begun to write is still taking its first snapshot.
+    const isNew = options.nowMs - Date.parse(facts.lease?.since ?? '') < currentLimitMs();
+    return [...running, ...(isNew && backups.newestFull === undefined ? [FIRST_BACKUP] : stored)];
+  }
   // A daemon with a new state directory has no record of earlier backups, so only the repository can show whether a first backup exists.
   const others = running.filter((one) => one.id !== 'first-backup' && !wasUndoneElsewhere(one, report, backups));
   const isGone = others.some(({ id }) => id === 'repository-gone');
   // An empty repository is no further problem if it is reported as gone, or if the first backup is still failing or under way.
   if (isGone && backups.newestFull === undefined) return others;
   if (backups.newestFull === undefined && report.last['full']?.ok !== true) {
-    const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
-    return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
+    const isFailing = others.some(({ id }) => id === 'backup-fails');
+    return isFailing ? others : [...others, FIRST_BACKUP];
   }
   // Each deletion alarm leaves a pin. The services know which of their own alarms are still active, so a pin counts as an alarm only if
   // their repository scan lists it. The scan lists the alarms that another daemon raised.
@@ -213,7 +176,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   // Keep the problems that only the services can detect. They know their most recent upload, and the content of their recipients files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   // Add them only for an invariant that no other problem has broken.
-  return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
+  return [...all, ...broken.filter((one) => !all.some((other) => brokenBy(other) === brokenBy(one)))];
 }
 
 /** Returns whether the repository shows that a deletion alarm has ended. The services may miss that while another daemon is active. */
@@ -243,7 +206,7 @@ function problemsOfReading({ repository }: ClusterReport): HealthProblem[] {
 }
 
 function breaksInvariant(problem: HealthProblem): boolean {
-  return ruleOf(problem).breaks !== undefined;
+  return brokenBy(problem) !== undefined;
 }
 
 /** Adds the problems that the restorer found in the repository, unless a later full snapshot or test restore has made them obsolete. */

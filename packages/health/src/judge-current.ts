@@ -1,0 +1,161 @@
+import type { ClusterReport, LeaseFacts } from '@etcd-ops/bus';
+import { storingMs } from '@etcd-ops/core';
+import { parseSchedule } from '@etcd-ops/service-kit/schedules';
+import { credibleAgeMs } from './backups/judge-repository.ts';
+import { recordedSettings } from './backups/recorded-facts.ts';
+import { liveHead } from './find-problems.ts';
+import { readableBackups, type HealthFacts } from './health-facts.ts';
+import { currentLimitMs, DELTA_PERIOD_MS, FULL_LATE_MS, RENEWAL_MS, type AgeLimits } from './health-limits.ts';
+import { affects } from './outcome-rules.ts';
+import type { HealthProblem } from './problems/problem.ts';
+import { explainDelay, reportedCurrentMs, restorableState } from './report/judge-report.ts';
+
+/** What is known about the outcome "the backups are current". */
+interface Currency {
+  /** The given problems, with one that explains a delay. */
+  problems: HealthProblem[];
+  /** The newest time at which etcd was seen at a stored revision. */
+  atMs: number | undefined;
+  /** When the outcome becomes critical. It is infinite if no limit applies, or if a source that could move it has not been read. */
+  deadlineMs: number;
+  isKnown: boolean;
+  /** Whether the backups are as recent as they are in normal operation. */
+  isRecent: boolean;
+}
+
+type Stored = { timeline: number; revision: number };
+
+/** Determines when the backups were last known to be current, and how long they may stay behind. */
+export function judgeCurrent(
+  facts: HealthFacts,
+  found: readonly HealthProblem[],
+  { nowMs, limits }: { nowMs: number; limits?: AgeLimits | undefined },
+): Currency {
+  const { report } = facts;
+  const backups = readableBackups(facts);
+  const lease = facts.lease ?? report?.lease;
+  const settings = recordedSettings(backups?.record);
+  const deltaPeriodMs =
+    report?.schedules.deltaPeriodMs ?? lease?.deltaPeriodMs ?? settings.snapshots?.deltaPeriodMs ?? DELTA_PERIOD_MS;
+  const stored = backups?.chain ?? (report && restorableState(report));
+  const isOtherHistory = found.some(
+    (one) => one.id === 'other-cluster' || (one.id === 'invariant-broken' && one.facts.invariant === 'history'),
+  );
+  const headRevision = isOtherHistory ? undefined : (facts.members && liveHead(facts.members))?.headRevision;
+  const isAtHead = stored !== undefined && (facts.compared?.ahead === 0 || headRevision === stored.revision);
+  const atMs = newestOf(nowMs, [
+    isAtHead && !isOtherHistory ? nowMs : undefined,
+    report && reportedCurrentMs(report, nowMs),
+    report && stored && facts.observed?.currentAtMs,
+    backups?.end?.timeMs && backups.end.timeMs - (lease?.aheadMs ?? 0),
+    ...(lease?.seen ?? []).map((seen) => (compare(seen, stored) === 0 ? Date.parse(seen.at) : undefined)),
+  ]);
+  const ageMs = nowMs - (atMs ?? NaN);
+  const isKnown = atMs !== undefined && !isOtherHistory;
+  const all = [...found, ...(facts.fleetProblems ?? [])];
+  const unlimited = { problems: [...found], atMs, deadlineMs: Infinity, isKnown };
+  const lacksDaemon = all.some(({ id }) => id === 'no-daemon' || id === 'daemon-changing');
+  // Copies and backups from cron have no daemon, so only an age that the user has passed can show that they are recent enough.
+  if (lease?.isSuspended === true || (report === undefined && lease?.renewedAt === undefined && !lacksDaemon)) {
+    const hasLimit = (limits?.maxAgeMs ?? limits?.maxDeltaAgeMs) !== undefined;
+    return { ...unlimited, isRecent: isKnown && (hasLimit || ageMs === 0) };
+  }
+
+  const problems = [...found];
+  const full = fullDeadline(facts, nowMs);
+  if (nowMs >= full.deadlineMs && !found.some(({ id }) => id === 'full-old')) {
+    const since = new Date(full.newestMs).toISOString();
+    problems.push({ id: 'full-old', since, facts: { limitMs: full.deadlineMs - full.newestMs } });
+  }
+  // A new cluster counts from its registration.
+  const beganMs = stored === undefined ? Date.parse(report?.registeredAt ?? lease?.since ?? '') : atMs;
+  if (deltaPeriodMs === 0 && stored !== undefined) {
+    return { ...unlimited, problems, deadlineMs: full.deadlineMs, isRecent: isKnown };
+  }
+
+  // The report of a watcher is always recent, but the lease of a large fleet is renewed less often.
+  const renewalMs = Math.max(RENEWAL_MS, report?.capture === undefined ? (lease?.renewMs ?? 0) : 0);
+  const limitMs = currentLimitMs(deltaPeriodMs) + renewalMs - RENEWAL_MS;
+  const writerMs = newestOf(nowMs, [report?.capture?.at, lease?.renewedAt].map(parseTime));
+  // A host that another writer keeps out backs up nothing, however current the backups of that writer are.
+  const refusal = found.find((one) => one.id === 'not-captured' && one.facts.failure?.code === 'REPOSITORY_IN_USE');
+  const starts = [hasAllSources(facts) ? beganMs : undefined, writerMs, parseTime(refusal?.since)];
+  const deadlineMs = Math.min(...starts.map((startMs) => (startMs || Infinity) + limitMs));
+  const isRecent = ageMs <= renewalMs + storingMs(deltaPeriodMs);
+  const isAhead = stored !== undefined && isEtcdAhead(stored, { headRevision, lease, report });
+  // The lease names a revision that should have been uploaded, which also reveals a capture that lags on a busy etcd.
+  const isDue = compare(lease?.due, stored) > 0 && nowMs - Date.parse(lease!.due!.at) > storingMs(deltaPeriodMs);
+  const isDelayed = nowMs >= deadlineMs || (isAhead && ageMs > 0 && (!isRecent || (isDue && report === undefined)));
+  const since = atMs === undefined ? undefined : new Date(atMs).toISOString();
+  return {
+    problems: isDelayed && !lacksDaemon ? withDelay(problems, since, report) : problems,
+    atMs,
+    deadlineMs: Math.min(deadlineMs, full.deadlineMs),
+    isKnown,
+    isRecent: isKnown && isRecent,
+  };
+}
+
+/** Adds the problem `not-stored`, with the error of a failed upload. It is not needed if another problem explains the delay. */
+function withDelay(problems: HealthProblem[], since: string | undefined, report: ClusterReport | undefined) {
+  const failed = problems.find(({ id }) => id === 'backup-fails');
+  if (problems.some((one) => one !== failed && affects('current', one))) return problems;
+  const facts = failed?.facts ?? (report === undefined ? {} : explainDelay(report));
+  return [...problems.filter((one) => one !== failed), { id: 'not-stored', since, facts } as HealthProblem];
+}
+
+/** Returns whether the repository and its lease were read. Without them, the backups of an etcd that was idle for long only look old. */
+function hasAllSources(facts: HealthFacts): boolean {
+  const { report, lease } = facts;
+  if (lease !== undefined && readableBackups(facts) !== undefined) return true;
+  // The repository of a cluster that nothing has ever captured is not read.
+  const isUntouched = (report?.durable ?? report?.lease?.renewedAt) === undefined;
+  return report?.lease !== undefined && (report.repository !== undefined || isUntouched);
+}
+
+function isEtcdAhead(
+  stored: Stored,
+  known: { headRevision: number | undefined; lease: LeaseFacts | undefined; report: ClusterReport | undefined },
+): boolean {
+  const { timeline = stored.timeline, headRevision = 0, seen } = known.report?.capture ?? {};
+  const heads = [
+    { timeline: stored.timeline, revision: known.headRevision ?? 0 },
+    { timeline, revision: Math.max(headRevision, seen?.revision ?? 0) },
+    ...(known.lease?.seen ?? []),
+  ];
+  return heads.some((head) => compare(head, stored) > 0);
+}
+
+/** Returns the time of the newest full snapshot, and when the next one is overdue. One is taken at every tick, even without changes. */
+function fullDeadline(facts: HealthFacts, nowMs: number): { newestMs: number; deadlineMs: number } {
+  const { report } = facts;
+  const backups = readableBackups(facts);
+  const { ok = false, at, tick } = report?.last['full'] ?? {};
+  // A failed snapshot keeps the `tick` of the last successful one.
+  const times = [parseTime(ok ? at : tick), report?.repository?.lastStored?.full?.timeMs, backups?.newestFull?.timeMs];
+  const newestMs = newestOf(nowMs, times) ?? nowMs;
+  const { snapshots, timezone = 'UTC' } = recordedSettings(backups?.record);
+  const schedule = report?.schedules.full ?? snapshots?.schedule;
+  // Another host may have taken a snapshot since this one's last. The age is tested first, because finding a tick is slow.
+  const isUnread = (backups ?? report?.repository) === undefined;
+  if (isUnread || schedule === undefined || nowMs - newestMs < FULL_LATE_MS) return { newestMs, deadlineMs: Infinity };
+  const dueMs = parseSchedule(schedule, report?.schedules.timezone ?? timezone).next(newestMs);
+  return { newestMs, deadlineMs: (dueMs ?? Infinity) + FULL_LATE_MS };
+}
+
+/** Orders two states by timeline, and then by revision. The result is NaN if one is missing. */
+function compare(left: Stored | undefined, right: Stored | undefined): number {
+  return left === undefined || right === undefined
+    ? NaN
+    : left.timeline - right.timeline || left.revision - right.revision;
+}
+
+/** Returns the newest of some times. A time in the future comes from a wrong clock, and shows nothing. */
+function newestOf(nowMs: number, times: readonly (number | undefined)[]): number | undefined {
+  const ages = times.flatMap((timeMs) => credibleAgeMs(timeMs ?? 0, nowMs) ?? []);
+  return ages.length === 0 ? undefined : nowMs - Math.min(...ages);
+}
+
+function parseTime(at: string | undefined): number | undefined {
+  return at === undefined ? undefined : Date.parse(at);
+}
