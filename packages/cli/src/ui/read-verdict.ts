@@ -37,9 +37,10 @@ export function verdictReader(options: VerdictOptions): ReadVerdict | undefined 
     const cluster = read.clusters.find(({ status }) => status.cluster === name);
     const problems = problemsByUrgency([...read.status.problems, ...(cluster?.status.problems ?? [])]);
     const writer = cluster?.status.repository?.writer;
+    const verdict = worstLevel([cluster?.status.verdict ?? 'unknown', ...problems.map(({ severity }) => severity)]);
     return {
       asOf,
-      verdict: worstLevel([cluster?.status.verdict ?? 'unknown', ...problems.map(({ severity }) => severity)]),
+      verdict: verdict === 'good' ? 'well' : verdict,
       ...(cluster && { outcomes: cluster.status.outcomes }),
       problems,
       invariants: cluster?.status.invariants ?? {},

@@ -29,7 +29,7 @@ export function describeDetails(
   const etcd = report.capture?.etcd;
   return {
     asOf: new Date(atMs).toISOString(),
-    cluster: describeReport(report, atMs, wording, fleet),
+    cluster: describeReport(report, atMs, wording),
     ...describeServices(fleet, wording),
     ...(report.repository?.lacksKey && { lacksKey: true }),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),

@@ -75,7 +75,7 @@ const CLUSTERS_PER_TURN = 100;
 export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const report of clusters) {
-    described.push(withDeletion(describeReport(report, atMs, wording, fleet), report));
+    described.push(withDeletion(describeReport(report, atMs, wording), report));
     if (described.length % CLUSTERS_PER_TURN === 0) await nextTurn();
   }
   return {
@@ -90,11 +90,11 @@ export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, 
  * version 0.4 and earlier.
  */
 export function describeServices(
-  { services, degradedNodes, lastApply, isChanging }: Omit<FleetReports, 'atMs' | 'clusters'>,
+  { services, degradedNodes, lastApply }: Omit<FleetReports, 'atMs' | 'clusters'>,
   { language, flags }: Wording,
 ): Pick<Fleet, 'problems'> {
   const problems = [
-    ...(services === undefined ? [] : judgeServices(services, { isChanging })),
+    ...(services === undefined ? [] : judgeServices(services)),
     ...judgeApply(lastApply),
     ...judgeNodes(degradedNodes),
   ];
@@ -149,7 +149,6 @@ export function describeReport(
   report: ClusterReport,
   nowMs: number,
   { describe, language, flags }: Wording,
-  { isChanging = false }: Pick<FleetReports, 'isChanging'> = {},
 ): FleetCluster {
   const { cluster: name, labels = {}, capture, last, schedules } = report;
   const proven = newestProof(report);

@@ -26,8 +26,6 @@ export interface FleetReports {
   services?: FleetAnswer['services'];
   degradedNodes?: FleetAnswer['degradedNodes'];
   lastApply?: FleetAnswer['lastApply'];
-  /** True if a daemon runs only some of its services, because it is starting or stopping. */
-  isChanging?: boolean;
 }
 
 interface Listing {

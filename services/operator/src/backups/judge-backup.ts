@@ -158,11 +158,10 @@ function judgeReadiness(
   const broken = (['chain', 'history'] as const).find((id) => invariants[id] === 'no');
   if (broken !== undefined) {
     // Take the reason from the problem that breaks or explains the invariant, if there is one.
-    const { id = 'invariant-broken' } =
-      problems.find((one) => (ruleOf(one).breaks ?? ruleOf(one).explains) === broken) ?? {};
+    const { id = 'invariant-broken' } = problems[0] ?? {};
     return { status: 'False', reason: id === 'no-backup' ? 'NothingRestorable' : reasonOf(id) };
   }
-  const obscuring = problems.find((one) => ruleOf(one).obscures?.includes('chain'));
+  const obscuring = problems.find(({ id }) => id === 'store-unreadable');
   if (obscuring !== undefined) {
     return { status: 'Unknown', reason: reasonOf(obscuring.id) };
   }
@@ -218,8 +217,8 @@ function healthWithoutProblems(invariants: Invariants): Finding {
   return { status: 'Unknown', reason: 'NoEvidence', message };
 }
 
-function isCritical({ id }: HealthProblem): boolean {
-  return kindOf(id).severity === 'critical';
+function isCritical(problem: HealthProblem): boolean {
+  return 'severity' in problem && problem.severity === 'critical';
 }
 
 function startingFinding(message: string): Finding {

@@ -34,7 +34,7 @@ export function judgeFleet(
   const clusters = names.map((name) => {
     const report = reports.get(name);
     const { problems, verdict } = judgeCluster({ report }, { nowMs });
-    const state = verdict === 'good' ? 'well' : verdict;
+    const state: Verdict['state'] = verdict === 'good' ? 'well' : verdict;
     return { name, report, problems, state };
   });
   const installationProblems = [
