@@ -35,11 +35,8 @@ export const UNPROVEN_MS = 3 * DAY_MS;
 export const KEYLESS_MS = 15 * MINUTE_MS;
 /** How long the alarm about a suspicious deletion is reported. The revision before the deletion is pinned for longer. */
 export const DELETION_ALARM_MS = DAY_MS;
-/**
- * How long a warning is shown after objects have vanished from the store. The time is short for metadata files (`records`), because those
- * are simply rewritten.
- */
-export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
+/** How long a loss of files is reported. The daemon repairs it at once, but the warning must outlast the delay of `EtcdOpsWarning`. */
+export const LOSS_MS = 5 * MINUTE_MS;
 /** Age at which a mirror's report is stale. It reports every five seconds. */
 export const MIRROR_SILENT_MS = MINUTE_MS;
 /** How long a backup may wait to be copied to another store, in addition to three copy periods. */

@@ -171,8 +171,7 @@ test.each<Case<HealthFacts>>([
   ],
   ['the record has other recipients', { backups: { ...BACKUPS, differingHost: 'cp1' } }, {}, ['recipients-differ']],
   ['cluster.json is gone', { backups: { ...BACKUPS, record: 'missing' } }, { records: 'no' }, ['record-missing']],
-  ['the fulls were lost an hour ago', lost('fulls'), {}, ['backups-lost']],
-  ['a record was lost an hour ago', lost('records'), {}, []],
+  ['the fulls were lost an hour ago', lost('fulls'), {}, []],
 ])('the invariants without a report when %s', (_, fields, differing, ids) => {
   const expected = { ...ALL_TRUE, etcd: 'unknown', alerts: 'unknown', ...differing };
   expect(judge({ backups: BACKUPS, compared: { rows: 'same', ahead: 0 }, ...fields })).toEqual([expected, ids]);

@@ -20,3 +20,18 @@ test.for([
   const record = { version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: at } as const;
   expect(judgeRecord({ record: { ...record, heldRetentions } }, Date.now()).map(({ id }) => id)).toEqual(ids);
 });
+
+test.for([
+  ['is new', 1, undefined, ['backups-lost']],
+  ['is newer than the last test restore', 1, 2, ['backups-lost']],
+  ['has only a test restore that is dated far ahead', 1, -600, ['backups-lost']],
+  ['was followed by a test restore', 2, 1, []],
+  ['was repaired some minutes ago', 6, undefined, []],
+] as const)('a loss of backups that %s', ([, lostMinutes, provenMinutes, ids]) => {
+  const nowMs = Date.UTC(2026, 10, 20);
+  const at = new Date(nowMs - lostMinutes * 60_000).toISOString();
+  const record = { version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: at } as const;
+  const proven = provenMinutes && { full: 'full', to: 1, timeMs: nowMs - provenMinutes * 60_000 };
+  const problems = judgeRecord({ record: { ...record, losses: [{ what: 'fulls', at }] }, proven }, nowMs);
+  expect(problems.map(({ id }) => id)).toEqual(ids);
+});

@@ -96,13 +96,16 @@ function lockedOutRecipients({ chain, recipients = chain?.recipients.at(-1) ?? [
 }
 
 /** Returns the problems that `cluster.json` shows: a missing file, vanished objects, and settings that protect less than before. */
-export function judgeRecord({ record }: Pick<BackupFacts, 'record'>, nowMs: number): HealthProblem[] {
+export function judgeRecord(
+  { record, proven }: Pick<BackupFacts, 'record' | 'proven'>,
+  nowMs: number,
+): HealthProblem[] {
   if (typeof record !== 'object') {
     return record === undefined || record === 'later-format' ? [] : [{ id: 'record-missing', facts: {} }];
   }
-  const losses = (record.losses ?? []).filter(
-    ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
-  );
+  // A test restore that has passed since the loss confirms the repair. What stays unrestorable is a problem of its own, such as a gap.
+  const provenAgeMs = (proven && credibleAgeMs(proven.timeMs, nowMs)) ?? Infinity;
+  const losses = (record.losses ?? []).filter(({ at }) => nowMs - Date.parse(at) < Math.min(LOSS_MS, provenAgeMs));
   const spec = parseRecordedSpec(record.spec);
   // A change for a destination that the settings no longer have affects nothing.
   const pending = standingRetentions(record)

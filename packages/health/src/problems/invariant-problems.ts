@@ -172,8 +172,8 @@ export const INVARIANT_PROBLEMS = {
               zh: '两个写入方为部分 revision 上传了不同的历史，例如 etcd 恢复之后，前一台主机的上传才到达。',
             },
             advice: {
-              en: 'No backup is lost, and this warning clears automatically. A restore of those revisions asks you to choose a history. Make sure that the previous etcd no longer runs.',
-              zh: '没有备份丢失，此警告会自行结束。恢复这些 revision 时，需要选择一段历史。请确认原来的 etcd 已不再运行。',
+              en: 'No backup is lost, and this warning clears after about five minutes. A restore of those revisions asks you to choose a history. Make sure that the previous etcd no longer runs.',
+              zh: '没有备份丢失，此警告约五分钟后结束。恢复这些 revision 时，需要选择一段历史。请确认原来的 etcd 已不再运行。',
             },
             command: ['list'],
             page: 'diverged.md#two-histories',
@@ -181,8 +181,8 @@ export const INVARIANT_PROBLEMS = {
         : {
             message: LOSSES[what] ?? LOSSES['chain']!,
             advice: {
-              en: 'The daemon backs up the current state again, and this warning clears automatically. Find out what deleted or damaged the backup files, such as a lifecycle rule of the bucket.',
-              zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明备份文件被删除或损坏的原因，例如 bucket 的生命周期规则。',
+              en: 'The daemon backs up the current state again. This warning clears after about five minutes, or when a test restore passes. Find out what deleted or damaged the backup files, such as a lifecycle rule of the bucket.',
+              zh: '守护进程会让当前状态重新可恢复。此警告约五分钟后结束，恢复测试通过时也会结束。请查明备份文件被删除或损坏的原因，例如 bucket 的生命周期规则。',
             },
             lead: { en: 'To test the store:', zh: '检查存储：' },
             command: ['check'],
@@ -245,8 +245,8 @@ export const INVARIANT_PROBLEMS = {
       return {
         message,
         advice: {
-          en: 'If that was not intended, correct the settings on that host. Otherwise, this warning clears automatically. To list the stored backups:',
-          zh: '若非有意为之，请修正该主机的设置；否则此警告会自行结束。查看已保存的内容：',
+          en: `If that was not intended, correct the settings on that host. Otherwise, this warning clears after a ${what === 'encryption' ? 'week' : 'day'}. To list the stored backups:`,
+          zh: `若非有意为之，请修正该主机的设置；否则此警告一${what === 'encryption' ? '周' : '天'}后结束。查看已保存的内容：`,
         },
         command: ['list'],
       };

@@ -76,7 +76,7 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
       return `Wait for the first backup: ${kubectl(`wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=10m`)}.`;
     case 'gap':
     case 'backups-lost':
-      return `This warning clears automatically. See what can be restored: ${kubectl('get etcdbackups')}.`;
+      return `See what can be restored: ${kubectl('get etcdbackups')}.`;
     case 'no-backup':
     case 'damaged':
     case 'newest-not-restorable':

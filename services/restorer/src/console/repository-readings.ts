@@ -12,8 +12,8 @@ const PERIOD_MS = 10 * 60_000;
 const PERIOD_MS_PER_CLUSTER = 3_600;
 /** The shorter inspection interval for a repository with a problem, so that the status shows soon when the problem is fixed. */
 const TROUBLED_PERIOD_MS = 60_000;
-/** The problems that only the passing of time resolves. They do not shorten the inspection interval. */
-export const LASTING = new Set(['gap', 'backups-lost']);
+/** The problems that may last until retention deletes their backups. They do not shorten the inspection interval. */
+export const LASTING = new Set(['gap']);
 /** A repository that has received new deltas gets this many probes per inspection interval. */
 const PROBES_IN_PERIOD = 12;
 /**
