@@ -71,6 +71,18 @@ export function judgeApply(lastApply: FleetAnswer['lastApply']): HealthProblem[]
   return failure === undefined ? problems : [...problems, { id: 'apply-failed', since: at, facts: failure }];
 }
 
+/** What a reply to `etcdops.fleet` says about the daemon or fleet as a whole. */
+export type Installation = { [Name in 'services' | 'lastApply' | 'degradedNodes']?: FleetAnswer[Name] | undefined };
+
+/** Returns the problems of a daemon or fleet that has replied. The reply lists the services only if the restorer has seen them recently. */
+export function findFleetProblems({ services, lastApply, degradedNodes }: Installation): HealthProblem[] {
+  return [
+    ...(services === undefined ? [] : judgeServices(services)),
+    ...judgeApply(lastApply),
+    ...judgeNodes(degradedNodes),
+  ];
+}
+
 /** Returns the newest revision and the id of a cluster that has served a consistent read. */
 export function liveHead({ facts }: Assessment): LiveHead | undefined {
   const heads = [...facts.endpoints, ...facts.members].flatMap(({ readRevision }) => readRevision ?? []);
@@ -107,7 +119,9 @@ function judgeEtcd(facts: HealthFacts, reported: HealthProblem[], nowMs: number)
   // Without a report, the daemon's alert is the evidence. Silent endpoints are more precise, unless the alert is about a recovery.
   if (alertedOutage !== undefined && report === undefined && (alertedOutage.isOfRecovery || !areEndpointsSilent)) {
     const { since, isOfRecovery } = alertedOutage;
-    return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted: { isOfRecovery } } }];
+    return [
+      { id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted: { isOfRecovery } } },
+    ];
   }
   if (problems.some(({ id }) => id === 'no-quorum') || !(areEndpointsSilent || hasWatcherLostEtcd)) return problems;
   return [unreachableProblem(facts, lostCapture?.since)];

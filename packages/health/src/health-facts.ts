@@ -32,6 +32,8 @@ export interface HealthFacts {
   observed?: Observed | undefined;
   /** An `etcd-ops recover` over SSH that is still running or was interrupted. */
   recovery?: RecoveryFacts | undefined;
+  /** When a restore by the operator began to stop etcd. It postpones a critical outcome as a recovery does. */
+  stoppedForRestoreAt?: string | undefined;
   /** The problems that the caller has found by itself, such as those of its host. */
   found?: readonly HealthProblem[] | undefined;
   /** The problems of the whole daemon or fleet. They can explain an outcome, but are listed only once, by `judgeFleet`. */

@@ -59,9 +59,17 @@ export {
   type DescribedProblem,
 } from './describe-problem.ts';
 export { judgeCluster, judgeFleet, judgeProblem, type Health } from './judge-cluster.ts';
-export { findProblems, judgeApply, judgeNodes, judgeServices, liveHead } from './find-problems.ts';
+export {
+  findFleetProblems,
+  findProblems,
+  judgeApply,
+  judgeNodes,
+  judgeServices,
+  liveHead,
+  type Installation,
+} from './find-problems.ts';
 export { summarizeLease } from './lease-facts.ts';
-export { affects, OUTAGE_IDS } from './outcome-rules.ts';
+export { affects, fails, OUTAGE_IDS } from './outcome-rules.ts';
 export {
   isChanging,
   isUnattended,
@@ -86,7 +94,14 @@ export { sharedSettings } from './backups/shared-settings.ts';
 export { findClusterRecord, readFingerprints, recordDiffers } from './backups/recorded-facts.ts';
 export { readRemoteFacts } from './backups/remote-facts.ts';
 export { failureClassOf, ruleOf } from './problems/problem-rules.ts';
-export { currentEtcd, failedTaskProblem, isCapturing, reportedCurrentMs, restorableMs, restorableState } from './report/judge-report.ts';
+export {
+  currentEtcd,
+  failedTaskProblem,
+  isCapturing,
+  reportedCurrentMs,
+  restorableMs,
+  restorableState,
+} from './report/judge-report.ts';
 export { loopbackAdvice } from './problems/loopback-advice.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
@@ -94,7 +109,14 @@ export { readEvictionHard } from './kubelet-eviction.ts';
 export { defragBytes, HOW_TO_MEASURE, judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
 export { DISK_PROBLEMS } from './problems/disk-problems.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
-export { kindOf, mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type JudgedProblem, type ProblemId } from './problems/problem.ts';
+export {
+  kindOf,
+  mostUrgentFirst,
+  PROBLEM_IDS,
+  type HealthProblem,
+  type JudgedProblem,
+  type ProblemId,
+} from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 export {

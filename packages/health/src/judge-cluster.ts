@@ -47,7 +47,8 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
   const explained = [...found, ...unexplained(facts, found, nowMs)];
   const current = judgeCurrent(facts, explained, options);
   const problems = withRecovery(current.problems, facts.recovery);
-  const all = [...problems, ...(facts.fleetProblems ?? [])];
+  // A forgotten cluster is another one, which says nothing about this cluster.
+  const all = [...problems, ...(facts.fleetProblems ?? []).filter(({ id }) => id !== 'cluster-forgotten')];
   const outageSinceMs = outageSince(facts, problems, nowMs);
   const isLate = hasPassed(current.deadlineMs, facts, nowMs);
   const isDown = hasPassed((outageSinceMs ?? Infinity) + OUTAGE_MS, facts, nowMs);
@@ -125,9 +126,10 @@ function outageSince(facts: HealthFacts, problems: readonly HealthProblem[], now
 }
 
 /** Returns whether a deadline has passed. A recovery that has stopped etcd postpones a deadline, unless that had passed before it began. */
-function hasPassed(deadlineMs: number, { recovery, alertedOutage }: HealthFacts, nowMs: number): boolean {
+function hasPassed(deadlineMs: number, facts: HealthFacts, nowMs: number): boolean {
+  const { recovery, alertedOutage, stoppedForRestoreAt } = facts;
   const beganAt = recovery?.stopped === 'nothing' ? undefined : (recovery?.beganAt ?? alertedOutage?.excusedSince);
   // Without a recovery, the time is NaN and the comparison fails.
-  const beganMs = Date.parse(beganAt ?? '');
+  const beganMs = Date.parse(beganAt ?? stoppedForRestoreAt ?? '');
   return nowMs >= (deadlineMs > beganMs ? Math.max(deadlineMs, beganMs + RECOVERY_MS) : deadlineMs);
 }

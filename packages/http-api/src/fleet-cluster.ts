@@ -4,6 +4,7 @@ import { backupFreshnessSchema } from '@etcd-ops/bus';
 import { clusterPathSchema } from './common.ts';
 import { revisionSchema, timeSchema, warningsShape } from '@etcd-ops/actions/browse/schemas';
 import { describedFailureSchema, fleetClusterSchema, serviceProblemsSchema } from './fleet.ts';
+import { levelSchema } from './verdict.ts';
 
 /** A running or finished background task of a cluster, such as a full snapshot or a test restore. */
 export const taskSchema = z.object({
@@ -39,6 +40,7 @@ export type ClusterMirror = z.infer<typeof mirrorSchema>;
 /** The data for the web console's page about one cluster of a fleet. */
 export const clusterDetailsSchema = z.object({
   asOf: timeSchema,
+  verdict: levelSchema.describe('The verdict for the services and this cluster together'),
   cluster: fleetClusterSchema,
   problems: serviceProblemsSchema,
   lacksKey: z.literal(true).exactOptional().describe('Set if the restorer service has no key to decrypt the backups'),

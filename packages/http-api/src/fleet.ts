@@ -2,33 +2,31 @@ import { z } from 'zod';
 import { revisionSchema, timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { healthProblemSchema } from '@etcd-ops/actions/live/schemas';
 import { problemSchema } from './common.ts';
+import { levelSchema, outcomesSchema } from './verdict.ts';
 
 /**
- * The states of a cluster, worst first, each with its urgency: `bad` is critical, `look` is a warning, and `fine` is healthy. Changes are
- * first captured from etcd into NATS, and then uploaded to the store. In the ids, "stored" means uploaded, and "proof" means test restore.
+ * The states of a cluster, worst first. A state names the main problem, and only the verdict says how urgent it is. Changes are first
+ * captured from etcd into NATS, and then uploaded to the store. In the ids, "stored" means uploaded, and "proof" means test restore.
  */
-export const CLUSTER_STATES = {
-  'no-quorum': 'bad',
-  corrupt: 'bad',
-  'refuses-writes': 'bad',
-  'keys-lost': 'bad',
-  'not-captured': 'bad',
-  'not-stored': 'bad',
-  'backup-fails': 'bad',
-  'quorum-unknown': 'look',
-  'no-answer': 'look',
-  'proof-failed': 'look',
-  'member-down': 'look',
-  'almost-full': 'look',
-  'task-fails': 'look',
-  'not-proven': 'look',
-  'first-backup': 'look',
-  fine: 'fine',
-} as const;
-export type ClusterState = keyof typeof CLUSTER_STATES;
-export type Urgency = (typeof CLUSTER_STATES)[ClusterState];
-
-const clusterStateSchema = z.enum(Object.keys(CLUSTER_STATES) as [ClusterState, ...ClusterState[]]);
+export const CLUSTER_STATES = [
+  'no-quorum',
+  'corrupt',
+  'refuses-writes',
+  'keys-lost',
+  'not-captured',
+  'not-stored',
+  'backup-fails',
+  'quorum-unknown',
+  'no-answer',
+  'proof-failed',
+  'member-down',
+  'almost-full',
+  'task-fails',
+  'not-proven',
+  'first-backup',
+  'fine',
+] as const;
+export type ClusterState = (typeof CLUSTER_STATES)[number];
 
 /** The description of a failure, in the user's language. */
 export const describedFailureSchema = z.object({
@@ -119,6 +117,8 @@ export const serviceProblemsSchema = z
 export const fleetClusterSchema = z.object({
   name: z.string(),
   labels: z.record(z.string(), z.string()),
+  verdict: levelSchema.describe('The worst outcome. It is at least `warning` if the cluster has a problem'),
+  outcomes: outcomesSchema,
   problems: z.array(clusterProblemSchema).describe('The problems, most urgent first'),
   invariants: z
     .record(z.string(), z.enum(['yes', 'no', 'unknown']))
@@ -128,12 +128,11 @@ export const fleetClusterSchema = z.object({
     .array(z.string())
     .exactOptional()
     .describe('The checks whose feature is not configured: `keys` or `alerts`'),
-  isUnconfirmed: z
-    .literal(true)
-    .exactOptional()
-    .describe('The cluster has no known problem, but its backups have not been checked recently'),
-  state: clusterStateSchema,
-  urgency: z.enum(['bad', 'look', 'fine']),
+  isUnconfirmed: z.literal(true).exactOptional().describe('Set if `verdict` is `unknown`'),
+  state: z.enum(CLUSTER_STATES).describe('The main problem that the services report, whatever its severity'),
+  urgency: z
+    .enum(['bad', 'look', 'fine'])
+    .describe('`bad` if `verdict` is `critical`, `look` if it is `warning`, and otherwise `fine`'),
   since: timeSchema.exactOptional().describe('When the cluster entered this state, if known'),
   counts: z
     .tuple([z.number(), z.number()])
@@ -183,7 +182,8 @@ export type FleetCluster = z.infer<typeof fleetClusterSchema>;
 
 export const fleetSchema = z.object({
   asOf: timeSchema,
+  verdict: levelSchema.describe('The verdict for the services and the listed clusters together'),
   problems: serviceProblemsSchema,
-  clusters: z.array(fleetClusterSchema).describe('The clusters, worst state first'),
+  clusters: z.array(fleetClusterSchema).describe('The clusters, worst verdict first'),
 });
 export type Fleet = z.infer<typeof fleetSchema>;

@@ -41,7 +41,6 @@ export {
   type FleetCluster,
   fleetSchema,
   type Fleet,
-  type Urgency,
 } from './fleet.ts';
 export {
   hostRestoreBodySchema,

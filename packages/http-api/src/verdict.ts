@@ -2,24 +2,22 @@ import { z } from 'zod';
 import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { healthProblemSchema } from '@etcd-ops/actions/live/schemas';
 
+export const levelSchema = z.enum(['good', 'unknown', 'warning', 'critical']);
+
+export const outcomesSchema = z.object({
+  current: levelSchema.describe('Whether the backups are current'),
+  restorable: levelSchema.describe('Whether the backups can be restored'),
+  etcd: levelSchema.describe('Whether etcd works'),
+  intact: levelSchema.describe('Whether no data is lost'),
+});
+
 /** What `etcd-ops status` says about a cluster on the console's machine. */
 export const clusterVerdictSchema = z.object({
   asOf: timeSchema,
   verdict: z
-    .enum([
-      'critical',
-      'warning',
-      'well',
-      'backups-well',
-      'quota-unknown',
-      'behind',
-      'lacks-newest',
-      'unchecked',
-      'unknown',
-    ])
-    .describe(
-      '`critical` and `warning`: the severity of the first problem. `backups-well`: the state of etcd is unknown. `behind`: etcd is ahead of the backups. `unknown`: no daemon writes to the repository, or the console reads a file, a copy or a fleet',
-    ),
+    .enum(['critical', 'warning', 'unknown', 'well'])
+    .describe('The verdict for the cluster and its daemon together. `well` is the level `good`'),
+  outcomes: outcomesSchema.exactOptional().describe('Absent if the console reads a file, a copy or a fleet'),
   problems: z.array(healthProblemSchema).describe('The problems of the cluster and of its daemon, most urgent first'),
   invariants: z
     .record(z.string(), z.enum(['yes', 'no', 'unknown']))

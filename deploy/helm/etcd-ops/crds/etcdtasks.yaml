@@ -1316,6 +1316,10 @@ spec:
                   description: When the current step began.
                   type: string
                   format: date-time
+                stoppedAt:
+                  description: When the task began to stop members.
+                  type: string
+                  format: date-time
                 failure:
                   description: The reason why a restore or a member replacement is being aborted.
                   type: string

@@ -3,7 +3,13 @@ import type { ClusterReport, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
 import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
-import { describeReport, describeServices, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
+import {
+  describeInstallation,
+  describeReport,
+  describeStanding,
+  type Describe,
+  type Wording,
+} from './describe-fleet.ts';
 import type { FleetReports } from './fleet-lines.ts';
 
 /** Returns the report of one cluster. @throws EtcdOpsError USAGE when there is no such cluster. */
@@ -19,18 +25,14 @@ export function requireReport({ clusters }: FleetReports, name: string): Cluster
 /** Converts a cluster's report into the data of its page in the console: state, members, tasks and mirrors. */
 export function describeDetails(
   report: ClusterReport,
-  {
-    atMs,
-    running,
-    wording,
-    ...fleet
-  }: Omit<FleetReports, 'clusters'> & { running: readonly Progress[]; wording: Wording },
+  { running, wording, ...fleet }: Omit<FleetReports, 'clusters'> & { running: readonly Progress[]; wording: Wording },
 ): ClusterDetails {
   const etcd = report.capture?.etcd;
+  const { atMs } = fleet;
+  const cluster = describeReport(report, fleet, wording);
   return {
-    asOf: new Date(atMs).toISOString(),
-    cluster: describeReport(report, atMs, wording),
-    ...describeServices(fleet, wording),
+    ...describeInstallation(fleet, [cluster], wording),
+    cluster,
     ...(report.repository?.lacksKey && { lacksKey: true }),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),
     // etcd has been seen, but that report is no longer current.

@@ -4,13 +4,12 @@ import {
   clusterState,
   currentEtcd,
   describeProblem,
+  findFleetProblems,
   groupOf,
   isCapturing,
   judgeCluster,
   unconfigured,
-  judgeApply,
-  judgeNodes,
-  judgeServices,
+  judgeFleet,
   isProofUnknown,
   newestProof,
   restorableMs,
@@ -28,7 +27,7 @@ import {
   type FleetCluster,
 } from '@etcd-ops/http-api';
 import { nextTicks } from '@etcd-ops/service-kit/schedules';
-import type { Language } from '@etcd-ops/texts';
+import { HEALTH_LEVELS, type Language } from '@etcd-ops/texts';
 import type { FleetReports } from './fleet-lines.ts';
 
 /** `tick` is the first scheduled time after `fromMs`, so it is the answer for any time in between. */
@@ -63,7 +62,7 @@ export interface Wording {
   flags: readonly string[];
 }
 
-const STATE_ORDER = Object.keys(CLUSTER_STATES);
+const URGENCIES = { good: 'fine', unknown: 'fine', warning: 'look', critical: 'bad' } as const;
 
 /**
  * The number of clusters to process before yielding to the event loop. A browser requests the console's scripts while the cluster list is
@@ -71,35 +70,25 @@ const STATE_ORDER = Object.keys(CLUSTER_STATES);
  */
 const CLUSTERS_PER_TURN = 100;
 
-/** Converts the reports of all clusters into the console's list, with the worst state first. */
-export async function describeFleet({ atMs, clusters, ...fleet }: FleetReports, wording: Wording): Promise<Fleet> {
+/** Converts the reports of all clusters into the console's list, with the worst verdict first. */
+export async function describeClusters(fleet: FleetReports, wording: Wording): Promise<FleetCluster[]> {
   const described: FleetCluster[] = [];
-  for (const report of clusters) {
-    described.push(withDeletion(describeReport(report, atMs, wording), report));
+  for (const report of fleet.clusters) {
+    described.push(withDeletion(describeReport(report, fleet, wording), report));
     if (described.length % CLUSTERS_PER_TURN === 0) await nextTurn();
   }
-  return {
-    asOf: new Date(atMs).toISOString(),
-    ...describeServices(fleet, wording),
-    clusters: described.toSorted(worstFirst),
-  };
+  return described.toSorted(worstFirst);
 }
 
-/**
- * Returns the problems of the fleet's services. The list of running services comes from the restorer service, which does not send it in
- * version 0.4 and earlier.
- */
-export function describeServices(
-  { services, degradedNodes, lastApply }: Omit<FleetReports, 'atMs' | 'clusters'>,
+/** Returns the problems of the services, and the verdict for them and the given clusters together. */
+export function describeInstallation(
+  fleet: Omit<FleetReports, 'clusters'>,
+  clusters: readonly Pick<FleetCluster, 'verdict' | 'outcomes'>[],
   { language, flags }: Wording,
-): Pick<Fleet, 'problems'> {
-  const problems = [
-    ...(services === undefined ? [] : judgeServices(services)),
-    ...judgeApply(lastApply),
-    ...judgeNodes(degradedNodes),
-  ];
-  if (problems.length === 0) return {};
-  return { problems: problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) })) };
+): Omit<Fleet, 'clusters'> {
+  const { verdict, problems } = judgeFleet(findFleetProblems(fleet), clusters, { nowMs: fleet.atMs });
+  const described = problems.map((problem) => describeProblem(problem, { language, flags: fleetReach(flags) }));
+  return { asOf: new Date(fleet.atMs).toISOString(), verdict, ...(described.length > 0 && { problems: described }) };
 }
 
 /**
@@ -134,12 +123,11 @@ function withDeletion(cluster: FleetCluster, { deletions }: ClusterReport): Flee
   return { ...cluster, deletion: { ...deletions.newest, others: deletions.open - 1 } };
 }
 
-/** Sorts critical clusters first, then by state, then those with warnings, and finally by name. */
+/** Sorts by verdict, then by state, and finally by name. */
 function worstFirst(left: FleetCluster, right: FleetCluster): number {
   return (
-    Number(right.urgency === 'bad') - Number(left.urgency === 'bad') ||
-    STATE_ORDER.indexOf(left.state) - STATE_ORDER.indexOf(right.state) ||
-    Number(right.urgency === 'look') - Number(left.urgency === 'look') ||
+    HEALTH_LEVELS.indexOf(right.verdict) - HEALTH_LEVELS.indexOf(left.verdict) ||
+    CLUSTER_STATES.indexOf(left.state) - CLUSTER_STATES.indexOf(right.state) ||
     (left.name < right.name ? -1 : 1)
   );
 }
@@ -147,12 +135,14 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
 /** Evaluates the health of one cluster, and returns its row in the console's list. */
 export function describeReport(
   report: ClusterReport,
-  nowMs: number,
+  fleet: Omit<FleetReports, 'clusters'>,
   { describe, language, flags }: Wording,
 ): FleetCluster {
+  const nowMs = fleet.atMs;
   const { cluster: name, labels = {}, capture, last, schedules } = report;
   const proven = newestProof(report);
-  const { problems, invariants, verdict } = judgeCluster({ report }, { nowMs });
+  const fleetProblems = findFleetProblems(fleet);
+  const { verdict, outcomes, problems, invariants } = judgeCluster({ report, fleetProblems }, { nowMs });
   const { state, since, counts, failure } = clusterState(problems, report, nowMs);
   const restorableTo = restorableMs(report);
   const capturing = isCapturing(report, nowMs);
@@ -175,13 +165,15 @@ export function describeReport(
   return {
     name,
     labels,
+    verdict,
+    outcomes,
     problems: described,
     invariants,
     unconfigured: unconfigured({ report }),
     ...(verdict === 'unknown' && { isUnconfirmed: true }),
     ...(proven === undefined && isProofUnknown(report) && { isProofUnknown: true }),
     state,
-    urgency: urgencyOf(described),
+    urgency: URGENCIES[verdict],
     ...(since === undefined ? {} : { since }),
     ...(counts === undefined ? {} : { counts }),
     ...(failure === undefined ? {} : { failure: describeStanding(failure, describe) }),
@@ -196,15 +188,6 @@ export function describeReport(
     ...(last['full'] === undefined ? {} : { lastFull: { at: last['full'].at, ok: last['full'].ok } }),
     ...(nextFullAt === undefined ? {} : { nextFull: nextFullAt }),
   };
-}
-
-/**
- * Returns how urgently a cluster needs attention: `bad` (critical) or `look` (warning). The urgency comes from the first problem in the
- * list. The cluster's overall state is not used, because it can reflect a warning even when there is also a critical problem.
- */
-function urgencyOf([first]: FleetCluster['problems']): FleetCluster['urgency'] {
-  if (first === undefined) return 'fine';
-  return first.severity === 'critical' ? 'bad' : 'look';
 }
 
 function proofOf({ at, verdict, revision }: NonNullable<ClusterReport['proven']>): NonNullable<FleetCluster['proof']> {

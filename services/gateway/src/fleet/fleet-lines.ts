@@ -1,5 +1,6 @@
 import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import type { Installation } from '@etcd-ops/health';
 
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
@@ -20,12 +21,9 @@ const USABLE_MS = 10_000;
  */
 const CONFIRM_MS = 30_000;
 
-export interface FleetReports {
+export interface FleetReports extends Installation {
   atMs: number;
   clusters: readonly ClusterReport[];
-  services?: FleetAnswer['services'];
-  degradedNodes?: FleetAnswer['degradedNodes'];
-  lastApply?: FleetAnswer['lastApply'];
 }
 
 interface Listing {

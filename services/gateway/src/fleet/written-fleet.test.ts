@@ -45,8 +45,17 @@ test('a cluster with an open alarm keeps its state, and stands among those that 
     options,
   );
   expect((JSON.parse(body.toString()) as Fleet).clusters).toMatchObject([
-    { name: 'c', state: 'backup-fails', urgency: 'bad' },
-    { name: 'b', state: 'first-backup', urgency: 'bad', deletion: { name: 'shop', others: 1 } },
-    { name: 'a', state: 'first-backup', urgency: 'look' },
+    { name: 'b', verdict: 'critical', state: 'first-backup', urgency: 'bad', deletion: { name: 'shop', others: 1 } },
+    { name: 'c', verdict: 'warning', state: 'backup-fails', urgency: 'look' },
+    { name: 'a', verdict: 'warning', state: 'first-backup', urgency: 'look' },
   ]);
+  expect(JSON.parse(body.toString())).toMatchObject({ verdict: 'critical' });
+
+  const restricted = { ...options, maySee: (name: string) => name !== 'b' };
+  const others = await new FleetResponseCache().of(
+    { atMs: 0, clusters },
+    { describe, language: 'en', flags: [] },
+    restricted,
+  );
+  expect(JSON.parse(others.toString())).toMatchObject({ verdict: 'warning' });
 });

@@ -1,19 +1,16 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { Fleet } from '@etcd-ops/http-api';
-import { describeFleet, type Wording } from './describe-fleet.ts';
+import type { FleetCluster } from '@etcd-ops/http-api';
+import { describeClusters, describeInstallation, type Wording } from './describe-fleet.ts';
 import type { FleetReports } from './fleet-lines.ts';
 
 const compress = promisify(gzip);
 
-interface SerializedFleet extends Omit<Fleet, 'clusters'> {
-  /** The JSON of each cluster, in the order of the list. */
-  clusters: readonly (readonly [name: string, json: string])[];
-}
+type SerializedCluster = Pick<FleetCluster, 'name' | 'verdict' | 'outcomes'> & { json: string };
 
 interface CacheEntry {
   /** The serialised list for each language. */
-  written: Map<string, Promise<SerializedFleet>>;
+  written: Map<string, Promise<SerializedCluster[]>>;
   /** The response bodies, by language, encoding and visible clusters. */
   bodies: Map<string, Promise<Buffer>>;
 }
@@ -37,27 +34,28 @@ export class FleetResponseCache {
     const { maySee, isCompressed } = options;
     const entry: CacheEntry = this.#entries.get(reports) ?? { written: new Map(), bodies: new Map() };
     this.#entries.set(reports, entry);
-    const serializing = entry.written.get(language) ?? describeFleet(reports, wording).then(serialize);
+    const serializing = entry.written.get(language) ?? describeClusters(reports, wording).then(serialize);
     entry.written.set(language, serializing);
     const written = await serializing;
-    const visible = written.clusters.map(([name]) => maySee(name));
+    const visible = written.map(({ name }) => maySee(name));
     const key = `${language} ${isCompressed} ${visible.map(Number).join('')}`;
-    const body = entry.bodies.get(key) ?? bodyOf(written, visible, isCompressed);
+    const shown = written.filter((_, index) => visible[index]);
+    // The verdict leaves out the clusters that the user may not see.
+    const body = entry.bodies.get(key) ?? bodyOf(describeInstallation(reports, shown, wording), shown, isCompressed);
     entry.bodies.set(key, body);
     return await body;
   }
 }
 
-function serialize({ clusters, ...head }: Fleet): SerializedFleet {
-  return { ...head, clusters: clusters.map((cluster) => [cluster.name, JSON.stringify(cluster)]) };
+function serialize(clusters: readonly FleetCluster[]): SerializedCluster[] {
+  return clusters.map((cluster) => {
+    const { name, verdict, outcomes } = cluster;
+    return { name, verdict, outcomes, json: JSON.stringify(cluster) };
+  });
 }
 
-async function bodyOf(
-  { clusters, ...head }: SerializedFleet,
-  visible: readonly boolean[],
-  isCompressed: boolean,
-): Promise<Buffer> {
-  const shown = clusters.flatMap(([, json], index) => (visible[index] === true ? json : []));
-  const plain = Buffer.from(`${JSON.stringify(head).slice(0, -1)},"clusters":[${shown.join(',')}]}`);
+async function bodyOf(head: object, clusters: readonly SerializedCluster[], isCompressed: boolean): Promise<Buffer> {
+  const list = clusters.map(({ json }) => json).join(',');
+  const plain = Buffer.from(`${JSON.stringify(head).slice(0, -1)},"clusters":[${list}]}`);
   return isCompressed ? await compress(plain) : plain;
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { restorableMs } from '@etcd-ops/health';
+import { findFleetProblems, restorableMs, type HealthProblem } from '@etcd-ops/health';
 import {
   callApi,
   fleetAnswerSchema,
@@ -63,6 +63,7 @@ export class BackupObserver {
   #lastAnswerAtMs: number;
   /** Why the restorer service cannot be reached. It is set only after `SILENCE_MS_MAX`. */
   #fleetProblem: string | undefined;
+  #serviceProblems: HealthProblem[] = [];
   #hasPolled = false;
 
   constructor(operator: Operator, registrar: BackupRegistrar) {
@@ -124,6 +125,7 @@ export class BackupObserver {
           entry.storedUntilMs = Math.max(entry.storedUntilMs ?? 0, restorableMs(report) ?? 0) || undefined;
           observed.set(report.cluster, entry);
         }
+        this.#serviceProblems = findFleetProblems(page);
         after = page.next;
       } while (after !== undefined);
     } catch (error) {
@@ -199,6 +201,7 @@ export class BackupObserver {
       line: report,
       storedUntilMs,
       fleetProblem: this.#fleetProblem,
+      serviceProblems: this.#serviceProblems,
       repair: findRepair(
         this.#operator.tasks.list(backup.metadata.namespace),
         backup,

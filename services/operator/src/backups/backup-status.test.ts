@@ -58,7 +58,7 @@ test('while the watcher is silent, the lag grows and the missing revisions are u
   const status = backupStatus(BACKUP, FACTS, NOW + 600_000);
   expect(status.lag).toBe('10m');
   expect(status).not.toHaveProperty('lagRevisions');
-  expect(conditionIn(status, 'Ready')).toMatchObject({ status: 'Unknown', reason: 'NoAnswer' });
+  expect(conditionIn(status, 'Ready')).toMatchObject({ status: 'False', reason: 'NoAnswer' });
 });
 
 const FAILURE = { of: 'capture', at: ago(3), code: 'ETCD_AUTH', message: 'The password is wrong' };
@@ -83,7 +83,7 @@ test.for(['Ready', 'Healthy'])('without an answer of the fleet, %s leads to the 
   expect(conditionIn(status, type)?.message).toMatch(/^No restorer\. .*`kubectl -n etcd-ops get pods`/);
 });
 
-test('a capture that has stopped is not ready, also while the quorum is unknown', () => {
+test('a cluster whose quorum is unknown is not ready', () => {
   const members = [{ name: 'a', version: '3.5.16' }, { name: 'b' }, { name: 'c' }];
   const etcd = {
     at: ago(1),
@@ -93,10 +93,6 @@ test('a capture that has stopped is not ready, also while the quorum is unknown'
   };
   const readyOf = (line: ClusterReport) => conditionIn(backupStatus(BACKUP, { ...FACTS, line }, NOW), 'Ready');
   expect(readyOf({ ...LINE, capture: { ...CAPTURE, etcd } })).toMatchObject({
-    status: 'Unknown',
-    reason: 'QuorumUnknown',
-  });
-  expect(readyOf({ ...LINE, capture: { ...CAPTURE, etcd, watching: false }, failures: [FAILURE] })).toMatchObject({
     status: 'False',
     reason: 'QuorumUnknown',
   });
@@ -119,7 +115,12 @@ const EMPTIED = { id: 'keys-lost', facts: { keys: 0, keysBefore: 0, isOpen: true
 const deletion = (id: string) => ({ id: 'deletion', facts: { id, pin: id } });
 
 function withReading(problems: Reading['problems'], timeline = 1): BackupFacts {
-  const repository = { at: ago(2), problems, restorable: { timeline: 1, revision: 100, at: ago(8) } };
+  const repository = {
+    at: ago(2),
+    problems,
+    invariants: { chain: 'yes', keys: 'yes' },
+    restorable: { timeline: 1, revision: 100, at: ago(8) },
+  };
   return { ...FACTS, line: { ...LINE, capture: { ...CAPTURE, etcd: ETCD, timeline }, repository } };
 }
 
@@ -159,13 +160,56 @@ test.for<[object, string]>([
   [{ phase: 'Running', step: 'Fill' }, 'Restoring'],
   [{ phase: 'Running', step: 'Fill', plan: { target: 'OtherCluster' } }, 'KeysLost'],
   [{ phase: 'Failed', step: 'Check', finishedAt: ago(1) }, 'KeysLost'],
-  [{ phase: 'Succeeded', step: 'Check', finishedAt: ago(1) }, 'Restoring'],
+  [{ phase: 'Succeeded', step: 'Check', finishedAt: ago(1) }, 'KeysLost'],
   [{ phase: 'Succeeded', step: 'Check', finishedAt: ago(61) }, 'KeysLost'],
 ])('beside a restore with %j, the reason is %s', ([status, reason]) => {
   const task = { metadata: { name: 'back' }, spec: { backupName: 'etcd' }, status } as EtcdTask;
-  expect(outlineOf({ ...withReading([EMPTIED]), repair: findRepair([task], BACKUP, [], NOW) })).toContain(
-    `False ${reason},`,
+  const repair = findRepair([task], BACKUP, [], NOW);
+  expect(outlineOf({ ...withReading([EMPTIED]), repair })).toBe(`False ${reason}, False KeysLost`);
+});
+
+test.for<[string, { stopped: number; down: number; replaces?: true; ended?: number }, string]>([
+  ['a restore', { stopped: 590, down: 580 }, 'False Restoring, False Restoring'],
+  ['a restore that has just ended', { stopped: 100, down: 90, ended: 5 }, 'False Restoring, False Restoring'],
+  ['a restore of over ten minutes', { stopped: 610, down: 600 }, 'False Restoring, False NoQuorum'],
+  ['a restore that began later', { stopped: 60, down: 90 }, 'False Restoring, False NoQuorum'],
+  ['the replacement of one member', { stopped: 60, down: 50, replaces: true }, 'False NoQuorum, False NoQuorum'],
+])('etcd has no quorum during %s', ([, { stopped, down, replaces, ended }, expected]) => {
+  const phase = ended === undefined ? { phase: 'Running' } : { phase: 'Succeeded', finishedAt: ago(ended) };
+  const task = {
+    metadata: { name: 'back' },
+    spec: { backupName: 'etcd', ...(replaces && { replaceMember: { podName: 'etcd-1' } }) },
+    status: { ...phase, step: 'Fill', stoppedAt: ago(stopped) },
+  } as EtcdTask;
+  const members = [...ETCD.members, { name: 'etcd-1' }, { name: 'etcd-2' }];
+  const verdict = { quorum: 'no', equal: 'unknown', room: 'yes', voters: 3 };
+  const etcd = { ...ETCD, members, verdict, problemsSince: { 'no-quorum': ago(down) } };
+  const line = { ...LINE, capture: { ...CAPTURE, etcd } };
+  expect(outlineOf({ ...FACTS, line, repair: findRepair([task], BACKUP, members, NOW) })).toBe(expected);
+});
+
+test('a suspended cluster is a warning', () => {
+  expect(outlineOf({ ...FACTS, accepted: { ...FACTS.accepted, reason: 'Suspended' } })).toBe(
+    'False Suspended, False Suspended',
   );
+});
+
+test('a missing service counts only if it delays the backups', () => {
+  const without = (service: string) =>
+    outlineOf({ ...withReading([]), serviceProblems: [{ id: 'service-missing', facts: { service } }] });
+  expect(without('uploader')).toBe('False ServiceMissing, False ServiceMissing');
+  expect(without('gateway')).toBe('True Current, True Healthy');
+});
+
+test('a new cluster is not ready, and raises no warning until its first backup is overdue', () => {
+  const { cluster, schedules } = LINE;
+  const judgedAfter = (seconds: number) => {
+    const line = { cluster, schedules, last: {}, failures: [], lease: { seen: [] }, registeredAt: ago(seconds) };
+    return judgeBackup(BACKUP, { ...FACTS, line, listed: undefined }, NOW);
+  };
+  expect(judgedAfter(10)).toMatchObject({ ready: { status: 'False', reason: 'FirstBackup' } });
+  expect(judgedAfter(10).problems).toBeUndefined();
+  expect(judgedAfter(300)).toMatchObject({ ready: { status: 'False' }, problems: [{ reason: 'NotCaptured' }] });
 });
 
 test.for<[string, object, string]>([

@@ -1,6 +1,16 @@
-import { clusterState, judgeCluster, kindOf, ruleOf, type ClusterState, type HealthProblem } from '@etcd-ops/health';
+import {
+  affects,
+  fails,
+  judgeCluster,
+  judgeFleet,
+  kindOf,
+  ruleOf,
+  type Health,
+  type HealthProblem,
+  type JudgedProblem,
+} from '@etcd-ops/health';
 import type { ClusterReport, ListAnswer } from '@etcd-ops/bus';
-import { INVARIANT_TEXTS, type Invariants } from '@etcd-ops/texts';
+import { OUTCOME_IDS, OUTCOME_TEXTS, type Outcomes } from '@etcd-ops/texts';
 import type { Finding } from '../control/conditions.ts';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import { describeForKubectl } from './remedies.ts';
@@ -14,34 +24,19 @@ export interface BackupFacts {
   line?: ClusterReport | undefined;
   /** The reason why the restorer service does not respond. */
   fleetProblem?: string | undefined;
+  /** The problems of the fleet as a whole. */
+  serviceProblems?: readonly HealthProblem[] | undefined;
   /** The newest range of restorable revisions in the store. `isCurrent` is true if no full snapshot was stored since the listing. */
   listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
   /** All changes before this time are known to be uploaded. */
   storedUntilMs?: number | undefined;
-  /** The EtcdTask that has stopped members on purpose, if any. The problems that this task causes are not reported. */
+  /** The EtcdTask that has stopped members on purpose, if any. It is shown as the cause of the warnings that it explains. */
   repair?: Repair | undefined;
   operatorNamespace: string;
 }
 
-/** The status of the condition Ready for each state of a cluster. Ready stays True as long as the backups are current. */
-const READY_BY_STATE: Record<ClusterState, Finding['status']> = {
-  'no-quorum': 'False',
-  corrupt: 'False',
-  'refuses-writes': 'False',
-  'keys-lost': 'False',
-  'not-captured': 'False',
-  'not-stored': 'False',
-  'backup-fails': 'False',
-  'proof-failed': 'False',
-  'first-backup': 'False',
-  'quorum-unknown': 'Unknown',
-  'no-answer': 'Unknown',
-  'member-down': 'True',
-  'almost-full': 'True',
-  'task-fails': 'True',
-  'not-proven': 'True',
-  fine: 'True',
-};
+const READY_OUTCOMES = ['current', 'restorable', 'etcd'] as const;
+const FIRST_BACKUP: HealthProblem = { id: 'first-backup', facts: {} };
 
 export interface BackupProblem {
   /** Identifies the problem, and stays the same for as long as the problem lasts. */
@@ -58,65 +53,103 @@ interface Judgement {
 }
 
 /**
- * Derives an EtcdBackup's warnings and two conditions from what `etcd-ops status` shows: problems and invariants. Ready means that the
- * backups are current, and Healthy means that there is no problem at all. This function does no I/O.
+ * Words the result of `judgeCluster` as an EtcdBackup's warnings and two conditions. Healthy is the verdict, and Ready follows from the
+ * outcomes. What only the operator knows, such as a changed spec, can keep a condition from being True, but never makes it better.
  */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
-  const { line: report, listed, repair, operatorNamespace } = facts;
-  const withUnknownHealth = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
+  const { line: report, repair, serviceProblems: fleetProblems = [], operatorNamespace } = facts;
   const obstacle = findObstacle(facts);
   if (obstacle !== undefined || report === undefined) {
-    return withUnknownHealth(
-      obstacle ?? startingFinding('The etcd-ops services have not reported the state of this EtcdBackup yet.'),
-    );
+    const ready =
+      obstacle ?? startingFinding('The etcd-ops services have not reported the state of this EtcdBackup yet.');
+    // A suspended cluster is a warning, as in `etcd-ops status`.
+    return { ready, healthy: { ...ready, status: ready.reason === 'Suspended' ? 'False' : 'Unknown' } };
   }
   const context = { backup, members: report.capture?.etcd?.members ?? [], operatorNamespace };
-  const { invariants, problems: allProblems } = judgeCluster({ report }, { nowMs });
-  const { state } = clusterState(allProblems, report, nowMs);
-  // Detect a new EtcdBackup whose first full snapshot is unfinished. The uploader service already records an uploaded revision shortly
-  // before that snapshot is complete.
-  const isNew =
-    report.last['full'] === undefined &&
-    listed?.range === undefined &&
-    report.failures.length === 0 &&
-    (state === 'fine' || state === 'first-backup' || (state === 'not-captured' && report.durable === undefined));
-  const readiness = judgeReadiness(state, allProblems, invariants);
-  // If set, this finding replaces a Ready that would be True.
-  const unconfirmed = readiness.status === 'True' ? missingEvidence(report, facts) : undefined;
-  const unexplained = allProblems.filter((problem) => repair === undefined || !explains(repair, problem));
-  const isRepairRunning = repair !== undefined && repair.endedMs === undefined;
-  const isCatchingUp = (readiness.status !== 'True' || unconfirmed !== undefined) && !unexplained.some(isCritical);
-  // A restore stops all members, so it is all that is reported until the backups have caught up or another problem is critical.
-  if (repair?.reason === 'Restoring' && (isRepairRunning || isCatchingUp)) {
-    return withUnknownHealth({ status: 'False', reason: repair.reason, message: repair.message });
+  const health = judgeCluster({ report, fleetProblems, stoppedForRestoreAt: repair?.stoppedAt }, { nowMs });
+  // A problem of the services concerns the owner of an EtcdBackup only if it delays the backups.
+  const delays = judgeFleet(fleetProblems, [health], { nowMs }).problems.filter((one) => affects('current', one));
+  const all = [...health.problems, ...delays].toSorted(
+    (left, right) => Number(isCritical(right)) - Number(isCritical(left)),
+  );
+  if (isFirstBackup(report, health)) {
+    const message = (delays.length > 0 ? delays : [FIRST_BACKUP])
+      .map((one) => describeForKubectl(one, context))
+      .join('\n');
+    const waiting = { status: 'False', reason: 'FirstBackup', message } as const;
+    return { ready: waiting, healthy: waiting };
   }
-  if (isNew) {
-    const message = describeForKubectl({ id: 'first-backup', facts: {} }, context);
-    return withUnknownHealth({ status: 'False', reason: 'FirstBackup', message });
-  }
-  // A replacement stops only one member. It is shown first, in place of the problems that it causes.
-  const isReplacing =
-    repair?.reason === 'ReplacingMember' && (isRepairRunning || unexplained.length < allProblems.length);
-  const problems = (isReplacing ? unexplained : allProblems).map((problem) => ({
+  const unexplained = all.filter((problem) => repair === undefined || !explains(repair, problem));
+  const problems = unexplained.map((problem) => ({
     key: problemKey(problem),
     reason: reasonOf(problem.id),
     message: describeForKubectl(problem, context),
   }));
-  const shown = isReplacing ? [repair, ...problems] : problems;
-  const messages = shown.map(({ message }) => message);
-  const ready = unconfirmed ?? {
-    status: readiness.status,
-    // The replacement is the reason of Ready only if no other problem affects the cluster's state.
-    reason:
-      isReplacing && readiness.status === 'True' && unexplained.every(({ id }) => kindOf(id).state === undefined)
-        ? repair.reason
-        : readiness.reason,
-    message: [...(readiness.status === 'True' ? ['Backups are current.'] : []), ...messages].join('\n'),
+  const isRunning = repair !== undefined && repair.endedMs === undefined;
+  const task = isRunning || unexplained.length < all.length ? repair : undefined;
+  const shown = task === undefined ? problems : [...problems, task];
+  const message = shown.map((one) => one.message).join('\n');
+  const doubt: Finding | undefined =
+    task?.reason === 'Restoring' ? { status: 'False', reason: task.reason, message } : missingEvidence(report, facts);
+  const ready = readinessOf({ ...health, problems: all }, { unexplained, task, message, nowMs });
+  return {
+    ready: doubt !== undefined && (ready.status !== 'False' || doubt.reason === 'Restoring') ? doubt : ready,
+    healthy: healthOf(health, shown[0] === undefined ? doubt : { reason: shown[0].reason, message }),
+    problems,
   };
-  if (shown[0] !== undefined) {
-    return { ready, healthy: { status: 'False', reason: shown[0].reason, message: messages.join('\n') }, problems };
+}
+
+/** Returns whether nothing is wrong, except that the first backup is awaited. Until a watcher takes a new cluster, it is not captured. */
+function isFirstBackup({ failures, last, durable }: ClusterReport, { verdict, problems }: Health): boolean {
+  const isAwaited = ({ id }: HealthProblem): boolean =>
+    id === 'first-backup' || (id === 'not-captured' && durable === undefined);
+  const isUntried = last['full'] === undefined && failures.length === 0;
+  return isUntried && verdict === 'warning' && problems.length > 0 && problems.every(isAwaited);
+}
+
+/** Returns the condition Healthy. `cause` is the first problem, or else the reason why a good verdict may be outdated. */
+function healthOf({ verdict, outcomes }: Health, cause: Omit<Finding, 'status'> | undefined): Finding {
+  if (cause !== undefined)
+    return { ...cause, status: verdict === 'good' || verdict === 'unknown' ? 'Unknown' : 'False' };
+  if (verdict !== 'good') return noEvidence(outcomes);
+  return {
+    status: 'True',
+    reason: 'Healthy',
+    message: 'etcd is serving requests, and its latest state can be restored.',
+  };
+}
+
+/** Returns the condition Ready. A deletion or a gap leaves it True, because the newest state is backed up. */
+function readinessOf(
+  { outcomes, problems }: Health,
+  shown: { unexplained: readonly JudgedProblem[]; task: Repair | undefined; message: string; nowMs: number },
+): Finding {
+  const { unexplained, task, message, nowMs } = shown;
+  const isFailed = outcomes.current === 'warning' || READY_OUTCOMES.some((id) => outcomes[id] === 'critical');
+  if (isFailed || problems.some(isOpenLoss)) {
+    const isCause = (one: HealthProblem): boolean =>
+      affects('current', one) || isOpenLoss(one) || READY_OUTCOMES.some((id) => fails(id, one, { nowMs }));
+    const cause = problems.find(isCause);
+    return { status: 'False', reason: cause === undefined ? 'NotStored' : readyReasonOf(cause), message };
   }
-  return { ready, healthy: unconfirmed ?? healthWithoutProblems(invariants), problems };
+  if (problems.some(({ id }) => id === 'store-unreadable'))
+    return { status: 'Unknown', reason: 'StoreUnreadable', message };
+  if (outcomes.current === 'unknown') return noEvidence(outcomes);
+  const notable = unexplained.find((one) => isCritical(one) || kindOf(one.id).state !== undefined);
+  const reason = notable === undefined ? (task?.reason ?? 'Current') : readyReasonOf(notable);
+  return { status: 'True', reason, message: `Backups are current.\n${message}`.trim() };
+}
+
+/** Returns whether etcd has restarted without its data. The newest backups are then those of an emptied etcd. */
+function isOpenLoss({ facts }: HealthProblem): boolean {
+  return 'isOpen' in facts && facts.isOpen === true;
+}
+
+/** Related problems share a reason of Ready. For example, an unreachable etcd is `NotCaptured`. */
+function readyReasonOf(problem: HealthProblem): string {
+  const { id } = problem;
+  if (isOpenLoss(problem)) return 'KeysLost';
+  return id === 'no-backup' ? 'NothingRestorable' : reasonOf(kindOf(id).state ?? id);
 }
 
 /** Returns why the backup cannot be assessed: its spec is not accepted, it is suspended, or the services do not answer. */
@@ -131,42 +164,6 @@ function findObstacle({ accepted, fleetProblem, operatorNamespace }: BackupFacts
   return fleetProblem === undefined
     ? undefined
     : { status: 'Unknown', reason: 'FleetUnreachable', message: `${fleetProblem} ${pods}` };
-}
-
-/**
- * Derives the condition Ready from the cluster's state, and then from two invariants of the repository:
- * - `chain` passes if the store has a full snapshot, and the deltas after it have no gap.
- * - `history` passes if the backups end near this etcd's current revision.
- *
- * A problem `obscures` a check if it prevents the check from being evaluated.
- */
-function judgeReadiness(
-  state: ClusterState,
-  problems: readonly HealthProblem[],
-  invariants: Invariants,
-): Omit<Finding, 'message'> {
-  const stateReason = state === 'fine' ? 'Current' : reasonOf(state);
-  // If etcd's changes are no longer being captured, the backups are not current, even if the state of the members is unknown.
-  const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY_BY_STATE[state];
-  if (status !== 'True') {
-    return { status, reason: stateReason };
-  }
-  // `isOpen` marks a data loss that is not resolved yet.
-  if (problems.some(({ facts }) => 'isOpen' in facts && facts.isOpen)) {
-    return { status: 'False', reason: 'KeysLost' };
-  }
-  const broken = (['chain', 'history'] as const).find((id) => invariants[id] === 'no');
-  if (broken !== undefined) {
-    // Take the reason from the problem that breaks or explains the invariant, if there is one.
-    const { id = 'invariant-broken' } = problems[0] ?? {};
-    return { status: 'False', reason: id === 'no-backup' ? 'NothingRestorable' : reasonOf(id) };
-  }
-  const obscuring = problems.find(({ id }) => id === 'store-unreadable');
-  if (obscuring !== undefined) {
-    return { status: 'Unknown', reason: reasonOf(obscuring.id) };
-  }
-  const critical = problems.find(isCritical);
-  return { status, reason: state === 'fine' && critical !== undefined ? reasonOf(critical.id) : stateReason };
 }
 
 /** Returns why the backups cannot be reported as current yet, although no problem is known. */
@@ -204,21 +201,14 @@ function missingEvidence(
     : undefined;
 }
 
-function healthWithoutProblems(invariants: Invariants): Finding {
-  if (invariants.history === 'yes' && invariants.etcd === 'yes') {
-    return {
-      status: 'True',
-      reason: 'Healthy',
-      message: 'etcd is serving requests, and its latest state can be restored.',
-    };
-  }
-  const unknown = (['chain', 'history', 'etcd'] as const).filter((id) => invariants[id] !== 'yes');
-  const message = unknown.map((id) => `It is not known whether ${INVARIANT_TEXTS[id].en}.`).join(' ');
+function noEvidence(outcomes: Outcomes): Finding {
+  const unknown = OUTCOME_IDS.filter((id) => outcomes[id] === 'unknown');
+  const message = unknown.map((id) => `It is not known whether ${OUTCOME_TEXTS[id].en}.`).join(' ');
   return { status: 'Unknown', reason: 'NoEvidence', message };
 }
 
-function isCritical(problem: HealthProblem): boolean {
-  return 'severity' in problem && problem.severity === 'critical';
+function isCritical({ severity }: JudgedProblem): boolean {
+  return severity === 'critical';
 }
 
 function startingFinding(message: string): Finding {

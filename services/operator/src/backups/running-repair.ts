@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@etcd-ops/health';
+import type { JudgedProblem } from '@etcd-ops/health';
 import type { EtcdFacts } from '@etcd-ops/bus';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdTask } from '../resources/etcd-task.ts';
@@ -12,16 +12,18 @@ export interface Repair {
   message: string;
   /** The names of the members that the task stops. */
   members: string[];
+  /** When a restore began to stop etcd. A replacement keeps the quorum, so it excuses no outage. */
+  stoppedAt: string | undefined;
   /** When the task succeeded, or undefined while it runs. */
   endedMs: number | undefined;
 }
 
 /**
- * Returns whether a problem is an expected side effect of the task. A problem is unexpected if it concerns a member that the task did not
- * stop, or if it began after the task ended.
+ * Returns whether a problem is an expected side effect of the task. A problem is unexpected if it is critical, if it concerns a member
+ * that the task did not stop, or if it began after the task ended.
  */
-export function explains({ reason, members, endedMs = Infinity }: Repair, problem: HealthProblem): boolean {
-  if (Date.parse(problem.since ?? '') > endedMs) {
+export function explains({ reason, members, endedMs = Infinity }: Repair, problem: JudgedProblem): boolean {
+  if (problem.severity === 'critical' || Date.parse(problem.since ?? '') > endedMs) {
     return false;
   }
   // A member that has not started yet may be reported by its id instead of its name.
@@ -69,6 +71,7 @@ export function findRepair(
         reason: podName === undefined ? 'Restoring' : 'ReplacingMember',
         message,
         members: plan?.members?.map((one) => one.name) ?? [],
+        stoppedAt: podName === undefined ? status.stoppedAt : undefined,
         endedMs: justEnded ? Date.parse(finishedAt) : undefined,
       },
     ];

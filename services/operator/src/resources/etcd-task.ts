@@ -489,6 +489,7 @@ const statusSchema = z.object({
       'The current step of a restore or a member replacement. After an interruption, the task continues with this step.',
     ),
   stepStartedAt: timeSchema.optional().describe('When the current step began.'),
+  stoppedAt: timeSchema.optional().describe('When the task began to stop members.'),
   failure: z.string().optional().describe('The reason why a restore or a member replacement is being aborted.'),
   progress: z.string().optional().describe('The progress of the current step.'),
   raisedRevision: revisionSchema

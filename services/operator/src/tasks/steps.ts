@@ -3,7 +3,8 @@ import type { TaskRun } from './task-run.ts';
 
 /** Records the next step in the status of an EtcdTask. Returns the delay 0, so that the task is requeued at once. */
 export async function goTo(run: TaskRun, step: NonNullable<TaskStatus['step']>, changes: TaskStatus): Promise<number> {
-  await run.save({ step, progress: step, stepStartedAt: run.now(), ...changes });
+  const stop = step === 'Stop' && { stoppedAt: run.status.stoppedAt ?? run.now() };
+  await run.save({ step, progress: step, stepStartedAt: run.now(), ...stop, ...changes });
   return 0;
 }
 

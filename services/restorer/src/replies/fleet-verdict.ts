@@ -1,78 +1,74 @@
 import {
   describeClusters,
   describeProblem,
+  findFleetProblems,
   groupOf,
-  judgeApply,
   judgeCluster,
-  judgeNodes,
-  judgeServices,
+  judgeFleet,
   restorableState,
-  type HealthProblem,
+  type Installation,
+  type JudgedProblem,
 } from '@etcd-ops/health';
-import type { ClusterReport, FleetAnswer, Verdict } from '@etcd-ops/bus';
-import { formatTime, shellLine } from '@etcd-ops/texts';
+import type { ClusterReport, Verdict } from '@etcd-ops/bus';
+import { formatTime, HEALTH_LEVELS, shellLine, type HealthLevel } from '@etcd-ops/texts';
 
 /** The information from which a fleet's health is evaluated. The health of a cluster without a report is unknown. */
-export type FleetFacts = Pick<FleetAnswer, 'clusters' | 'services' | 'lastApply' | 'degradedNodes'>;
+export type FleetFacts = Installation & { clusters: readonly ClusterReport[] };
 
 interface Finding {
-  problem: HealthProblem;
+  problem: JudgedProblem;
   report?: ClusterReport | undefined;
 }
 
-const WORST_FIRST = ['critical', 'warning', 'unknown', 'well'] as const;
 const PROBLEMS_MAX = 5;
 const NAMES_LENGTH_MAX = 80;
 
-/** Returns the overall health verdict for these clusters and the services, and a one-line summary of each cluster. */
-export function judgeFleet(
+/** Returns the verdict for these clusters and the services, and a one-line summary of each cluster. A single cluster gets its outcomes. */
+export function describeVerdict(
   names: readonly string[],
   fleet: FleetFacts,
   nowMs: number,
 ): { verdict: Verdict; lines: string[] } {
   const reports = new Map(fleet.clusters.map((report) => [report.cluster, report]));
+  const fleetProblems = findFleetProblems(fleet);
   const clusters = names.map((name) => {
     const report = reports.get(name);
-    const { problems, verdict } = judgeCluster({ report }, { nowMs });
-    const state: Verdict['state'] = verdict === 'good' ? 'well' : verdict;
-    return { name, report, problems, state };
+    return { name, report, ...judgeCluster({ report, fleetProblems }, { nowMs }) };
   });
-  const installationProblems = [
-    ...judgeServices(fleet.services ?? {}),
-    ...judgeApply(fleet.lastApply),
-    ...judgeNodes(fleet.degradedNodes),
-  ];
-  const states = clusters.map(({ state }) => state);
-  const state = worstOf([...installationProblems.map(severityOf), ...states, names.length === 0 ? 'unknown' : 'well']);
+  const whole = judgeFleet(fleetProblems, clusters, { nowMs });
+  const levels = clusters.map(({ verdict }) => verdict);
   const findings: Finding[] = [
-    ...installationProblems.map((problem) => ({ problem })),
+    ...whole.problems.map((problem) => ({ problem })),
     ...clusters.flatMap(({ problems, report }) => problems.map((problem) => ({ problem, report }))),
   ].toSorted(
-    (left, right) => WORST_FIRST.indexOf(severityOf(left.problem)) - WORST_FIRST.indexOf(severityOf(right.problem)),
+    (left, right) => HEALTH_LEVELS.indexOf(right.problem.severity) - HEALTH_LEVELS.indexOf(left.problem.severity),
   );
   // The same problem in several clusters is shown once, with their names.
   const groups = [...Map.groupBy(findings, ({ problem, report }) => groupOf(problem, report).key).values()];
-  const counts = WORST_FIRST.filter((one) => states.includes(one)).map(
-    (one) => `${states.filter((other) => other === one).length} ${one}`,
-  );
+  const counts = HEALTH_LEVELS.filter((level) => levels.includes(level))
+    .map((level) => `${levels.filter((other) => other === level).length} ${stateOf(level)}`)
+    .toReversed();
   const sentences = [
-    state === 'well' && 'All is well.',
-    installationProblems.length > 0 && 'The etcd-ops installation (the fleet) itself needs attention.',
+    whole.verdict === 'good' && 'All is well.',
+    whole.problems.length > 0 && 'The etcd-ops installation (the fleet) itself needs attention.',
     names.length === 0 ? 'No cluster is managed.' : `Clusters: ${counts.join(', ')}.`,
-    states.includes('unknown') && 'The state "unknown" means that a cluster or its backups could not be checked yet.',
+    levels.includes('unknown') && 'The state "unknown" means that a cluster or its backups could not be checked yet.',
     groups.length > PROBLEMS_MAX && `\`etcd-ops status\` shows all ${groups.length} problems.`,
   ];
-  const message = sentences.filter((one) => one !== false).join(' ');
-  const lines = clusters.map((one) => `${one.name}: ${one.state}, ${describeBackups(one.report)}`);
-  return { verdict: { state, message, problems: groups.slice(0, PROBLEMS_MAX).map(describeGroup) }, lines };
+  const verdict = {
+    state: stateOf(whole.verdict),
+    message: sentences.filter((one) => one !== false).join(' '),
+    ...(clusters.length === 1 && { outcomes: clusters[0]!.outcomes }),
+    problems: groups.slice(0, PROBLEMS_MAX).map(describeGroup),
+  };
+  return {
+    verdict,
+    lines: clusters.map((one) => `${one.name}: ${stateOf(one.verdict)}, ${describeBackups(one.report)}`),
+  };
 }
 
-function severityOf(problem: HealthProblem): Verdict['state'] {
-  return describeProblem(problem, { language: 'en' }).severity;
-}
-
-function worstOf(states: readonly Verdict['state'][]): Verdict['state'] {
-  return WORST_FIRST.find((one) => states.includes(one)) ?? 'unknown';
+function stateOf(level: HealthLevel): Verdict['state'] {
+  return level === 'good' ? 'well' : level;
 }
 
 function describeGroup(group: Finding[]): Verdict['problems'][number] {

@@ -9,7 +9,7 @@ import { stretched, withTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ReadFleet } from '../console/console-api.ts';
 import { readable } from '../readable.ts';
-import { judgeFleet, type FleetFacts } from './fleet-verdict.ts';
+import { describeVerdict, type FleetFacts } from './fleet-verdict.ts';
 
 /** Time limit for reading the status, because `nats req` waits only five seconds. Anything that takes longer is reported as unknown. */
 const READ_MS_MAX = 4_000;
@@ -30,7 +30,7 @@ export async function readShortStatus(
     withTimeout(readable(runningServices(bus)), stretched(READ_MS_MAX)),
   ]);
   const names = specs.map(({ name }) => name).toSorted();
-  const { verdict, lines } = judgeFleet(names, { clusters: [], ...fleet, services: services ?? {} }, clock.now());
+  const { verdict, lines } = describeVerdict(names, { clusters: [], ...fleet, services: services ?? {} }, clock.now());
   const first = names.filter((name) => name <= after).length;
   const next = first + limit < names.length ? names[first + limit - 1] : undefined;
   const shorter =

@@ -65,6 +65,8 @@ const verdictSchema = z.object({
   /** The worst state among the services and clusters. A state that could not be checked is never `well`. */
   state: z.enum(['critical', 'warning', 'unknown', 'well']),
   message: z.string(),
+  /** For a single cluster: `good`, `unknown`, `warning` or `critical` for each of `current`, `restorable`, `etcd` and `intact`. */
+  outcomes: z.record(z.string(), z.string()).exactOptional(),
   /** The most urgent problems. Problems with the same cause are merged. */
   problems: z.array(z.object({ id: z.string(), severity: z.string(), message: z.string(), advice: z.string() })),
 });

@@ -1,5 +1,5 @@
-import type { ClusterDetails, ClusterProblem, FleetCluster, Moment, Timeline } from '@etcd-ops/http-api';
-import { INVARIANT_IDS } from '@etcd-ops/texts';
+import type { ClusterDetails, ClusterProblem, Moment, Timeline } from '@etcd-ops/http-api';
+import { OUTCOME_IDS, type OutcomeId } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { ReleasePin } from '../backups/release-pin.tsx';
 import { ApiProblem } from '../base/api.ts';
@@ -16,12 +16,12 @@ import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { TimelineBrowser } from '../timeline/timeline-browser.tsx';
 import { Health } from './health.tsx';
-import { Invariants } from './invariants.tsx';
-import { judgeSafety } from './judge-safety.ts';
 import { Mirrors } from './mirrors.tsx';
+import { OutcomeList } from './outcomes.tsx';
 import { BacklogNote, Evidence, Verdict } from './safety-summary.tsx';
 import { useSafetyTexts } from './safety-texts.ts';
 import { Settings } from './settings.tsx';
+import { healthOfStatus, withOutdated } from './shown-health.ts';
 import { StatusVerdict, useVerdict } from './status-verdict.tsx';
 import { Tasks } from './tasks.tsx';
 import { useClusterState } from './use-cluster-state.ts';
@@ -48,26 +48,25 @@ export function ClusterPage(props: {
   const memberState = useSeenMembers(cluster, state);
   const timelineQuery = useTimeline(cluster);
   const isTimelineUnreadable = timelineQuery.error !== null;
-  const isEtcdInDoubt = memberState.isUnknown || memberState.problems.some(({ severity }) => severity === 'critical');
   // `report` is the services' report, and is undefined while it is missing or stale.
-  const report =
-    data === undefined || isOld
-      ? undefined
-      : withSuspectAsUnknown(data.cluster, { etcd: isEtcdInDoubt, chain: isTimelineUnreadable });
+  const report = isOld ? undefined : data?.cluster;
   // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
   // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over. `verdict` is
   // set only in that case, and then replaces everything that would come from the daemon.
   const statusFallback = useVerdict(cluster, error instanceof ApiProblem && error.problem.code === 'BUS_UNREACHABLE');
-  const verdict = statusFallback.verdict?.verdict === 'unknown' ? undefined : statusFallback.verdict;
-  const problems: ClusterProblem[] =
-    verdict?.problems ?? (data === undefined ? [] : problemsOf(data, memberState, timeline));
+  const verdict = statusFallback.verdict?.outcomes === undefined ? undefined : statusFallback.verdict;
+  const reported = [...(data?.cluster.problems ?? []), ...(data?.problems ?? [])];
+  const problems: ClusterProblem[] = verdict?.problems ?? oncePerCause(reported.toSorted(criticalFirst));
+  const health =
+    verdict !== undefined || data === undefined
+      ? healthOfStatus(verdict)
+      : withOutdated(
+          { verdict: data.verdict, outcomes: data.cluster.outcomes },
+          isOld ? OUTCOME_IDS : outdatedOutcomes(data, memberState, isTimelineUnreadable),
+        );
   // A critical problem is the page's headline itself, in place of a verdict.
   const isProblemHeadline = problems[0]?.severity === 'critical';
-  const isAsking = !isOld && (!isAnswered || memberState.isAsking);
-  const uncheckedQuestions = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(
-    (id) => texts.invariants[id].question,
-  );
   const lacksKey = data?.lacksKey === true;
   const isStoreDown =
     timelineQuery.error instanceof ApiProblem && timelineQuery.error.problem.code.startsWith('STORE_');
@@ -86,11 +85,7 @@ export function ClusterPage(props: {
         <StatusVerdict verdict={verdict} isAsking={false} warnings={problems.length} />
       )}
       {!isProblemHeadline && verdict === undefined && (
-        <Verdict
-          safety={judgeSafety({ invariants: report?.invariants, problems: problems.length, isAsking })}
-          warnings={problems.length}
-          note={uncheckedQuestions.length === 0 ? undefined : texts.notChecked(uncheckedQuestions)}
-        />
+        <Verdict health={health} warnings={problems.length} isAsking={!isOld && !isAnswered} />
       )}
       {data === undefined && error !== null && verdict === undefined && <Failure error={error} onRetry={refetch} />}
       <Problems
@@ -116,13 +111,7 @@ export function ClusterPage(props: {
         )}
       {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
       {isAnswered && timeline !== undefined && !(isTimelineUnreadable && timeline.newest === undefined) && (
-        <Evidence
-          cluster={cluster}
-          timeline={timeline}
-          report={report}
-          invariants={verdict?.invariants}
-          seen={memberState}
-        />
+        <Evidence cluster={cluster} timeline={timeline} report={report} outcomes={health.outcomes} seen={memberState} />
       )}
       {isAnswered && timeline?.newest !== undefined && (
         <TimelineBrowser
@@ -139,40 +128,24 @@ export function ClusterPage(props: {
       {data !== undefined && verdict === undefined && (timeline !== undefined || isTimelineUnreadable) && (
         <div className="cluster-facts">
           <Health details={data} seen={memberState} />
-          <Invariants cluster={report} />
+          <OutcomeList outcomes={health.outcomes} unconfigured={data.cluster.unconfigured} />
           <Mirrors mirrors={data.mirrors} />
           <Tasks cluster={cluster} tasks={data.tasks} onStart={refetch} />
           <Settings cluster={cluster} />
         </div>
       )}
+      {verdict !== undefined && <OutcomeList outcomes={health.outcomes} />}
     </main>
   );
 }
 
-/** Changes a passed invariant to unknown if the console's own requests suggest that it would now fail. */
-function withSuspectAsUnknown(report: FleetCluster, isSuspect: Record<string, boolean>): FleetCluster {
-  const invariants = { ...report.invariants };
-  for (const id of INVARIANT_IDS) if (isSuspect[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';
-  return { ...report, invariants };
-}
-
-function problemsOf(
-  { cluster, problems = [] }: ClusterDetails,
-  memberState: SeenMembers,
-  timeline: Timeline | undefined,
-): ClusterProblem[] {
-  // Add the etcd problems that the console has found itself. The console may notice a fault a minute before the watcher service reports it.
-  const unreported =
-    cluster.invariants?.['etcd'] === 'yes'
-      ? memberState.problems.filter((own) => cluster.problems.every(({ id }) => id !== own.id))
-      : [];
-  return (
-    oncePerCause([...cluster.problems, ...unreported, ...problems])
-      // Hide the "first backup" problem if backups exist. A daemon with a new state directory reports this problem even when it is adding
-      // to existing backups.
-      .filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined)
-      .toSorted(criticalFirst)
-  );
+/** Returns the outcomes whose report is older than a fault that the console's own requests have met. */
+function outdatedOutcomes({ cluster }: ClusterDetails, seen: SeenMembers, isTimelineUnreadable: boolean): OutcomeId[] {
+  const hasNewFault = seen.problems.some((own) => cluster.problems.every(({ id }) => id !== own.id));
+  return [
+    ...(seen.isUnknown || hasNewFault ? (['etcd'] as const) : []),
+    ...(isTimelineUnreadable ? (['restorable'] as const) : []),
+  ];
 }
 
 function DeletionButtons(props: {

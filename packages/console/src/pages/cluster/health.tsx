@@ -1,4 +1,4 @@
-import type { ClusterDetails, ClusterMember, Urgency } from '@etcd-ops/http-api';
+import type { ClusterDetails, ClusterMember } from '@etcd-ops/http-api';
 import { formatBytes } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
@@ -8,6 +8,8 @@ import { Icon } from '../parts/icon.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 import type { SeenMembers } from './use-seen-members.ts';
+
+type Urgency = 'fine' | 'look' | 'bad';
 
 export function Health({ details, seen }: { details: ClusterDetails; seen: SeenMembers }): ReactNode {
   const texts = useClusterTexts();

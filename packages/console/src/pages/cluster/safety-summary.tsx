@@ -1,49 +1,50 @@
 import type { FleetCluster, Timeline } from '@etcd-ops/http-api';
-import { formatDuration } from '@etcd-ops/texts';
+import {
+  formatDuration,
+  OUTCOME_IDS,
+  OUTCOME_TEXTS,
+  worstLevel,
+  type HealthLevel,
+  type Outcomes,
+} from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
-import { useTexts } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { hrefOf } from '../base/route.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useReach } from '../timeline/use-reach.ts';
 import { useClusterTexts } from './cluster-texts.ts';
-import { backupLevel, lastTest, type Level, type Safety } from './judge-safety.ts';
+import { lastTest } from './last-test.ts';
 import { useSafetyTexts } from './safety-texts.ts';
+import { LEVEL_NAMES, type Level, type ShownHealth } from './shown-health.ts';
 import { StateWord } from './state-word.tsx';
 import type { SeenMembers } from './use-seen-members.ts';
 
-/** A level selects the colour and the icon: `fine` is healthy, `look` is a warning, and `bad` is critical. */
-const VERDICT_LEVELS = {
-  well: 'fine',
-  'backups-well': 'fine',
-  'quota-unknown': 'fine',
-  behind: 'look',
-  'lacks-newest': 'look',
-  unchecked: 'unknown',
-  warned: 'look',
-  'at-risk': 'bad',
-  unknown: 'unknown',
-  asking: 'unknown',
-} as const;
 const BACKLOG_LEVELS = { safe: 'look', unsafe: 'bad', unknown: 'unknown' } as const;
 const TEST_LEVELS = { passed: 'fine', failed: 'bad', open: 'unknown', unreadable: 'unknown', none: 'unknown' } as const;
 
 /** The headline of a cluster without a critical problem. */
-export function Verdict({
-  safety,
-  warnings,
-  note,
-}: {
-  safety: Safety;
+export function Verdict(props: {
+  health: ShownHealth;
   warnings: number;
-  note: string | undefined;
+  /** Whether the first response is still pending. */
+  isAsking: boolean;
+  /** Replaces the sentence that names the unknown outcomes. */
+  note?: string | undefined;
 }): ReactNode {
+  const { health, warnings, isAsking } = props;
   const texts = useSafetyTexts();
-  const level = VERDICT_LEVELS[safety];
+  const { language } = usePreferences();
+  const level = LEVEL_NAMES[health.verdict];
+  const unknown = OUTCOME_IDS.filter((id) => health.outcomes[id] === 'unknown');
+  const isOnlyEtcdUnknown = health.verdict === 'unknown' && unknown.join() === 'etcd';
+  const title = isOnlyEtcdUnknown ? texts.onlyEtcdUnknown : texts.verdicts(warnings)[health.verdict];
+  const clauses = isAsking || isOnlyEtcdUnknown ? [] : unknown.map((id) => OUTCOME_TEXTS[id][language]);
+  const note = props.note ?? (clauses.length === 0 ? undefined : texts.notChecked(clauses));
   return (
     <div className={`verdict ${level}`}>
       <h1 aria-live="polite">
-        <StateWord level={level}>{texts.verdicts(warnings)[safety]}</StateWord>
+        <StateWord level={level}>{isAsking ? texts.asking : title}</StateWord>
       </h1>
       {note !== undefined && <p className="soft">{note}</p>}
     </div>
@@ -69,11 +70,10 @@ export function Evidence(props: {
   timeline: Timeline;
   /** The report of the services. It is undefined if there is no current report. */
   report?: FleetCluster | undefined;
-  /** The results of the invariants, if they do not come from `report`. */
-  invariants?: FleetCluster['invariants'];
+  outcomes: Outcomes;
   seen?: SeenMembers;
 }): ReactNode {
-  const { cluster, timeline, report, seen, invariants = report?.invariants } = props;
+  const { cluster, timeline, report, seen, outcomes } = props;
   const [texts, common] = [useSafetyTexts(), useTexts()];
   const nowMs = useClock();
   // `reach` has the title and note that say up to which time the cluster can be restored.
@@ -84,7 +84,7 @@ export function Evidence(props: {
     <dl className="evidence">
       <Tile
         subject={<a href={hrefOf({ page: 'backups', cluster })}>{common.backups}</a>}
-        level={timeline.newest === undefined ? 'look' : backupLevel(invariants)}
+        level={LEVEL_NAMES[worstLevel([outcomes.current, outcomes.restorable])]}
         {...reach}
       />
       <Tile
@@ -101,14 +101,14 @@ export function Evidence(props: {
             : texts.testNotes[testRestore.outcome]
         }
       />
-      {seen !== undefined && <MembersTile seen={seen} truth={report?.invariants?.['etcd']} />}
+      {seen !== undefined && <MembersTile seen={seen} outcome={outcomes.etcd} />}
     </dl>
   );
 }
 
-/** Shows how many members respond. `truth` is the result of the invariant `etcd`, and `unasked` counts members without an address. */
-function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undefined }): ReactNode {
-  const { members, unasked, seenMs, isUnknown, isAsking } = seen;
+/** Shows how many members respond. `unasked` counts members without an address. */
+function MembersTile({ seen, outcome }: { seen: SeenMembers; outcome: HealthLevel }): ReactNode {
+  const { members, unasked, seenMs, isUnknown } = seen;
   const [texts, clusterTexts, common] = [useSafetyTexts(), useClusterTexts(), useTexts()];
   const ago = common.ago(age(useClock() - seenMs, common));
   const note = seenMs === 0 ? clusterTexts.notSeen : texts.lastAnswer(ago);
@@ -116,13 +116,11 @@ function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undef
     return <Tile subject="etcd" level="unknown" title={texts.notKnown} note={note} />;
   }
   const answering = members.filter(({ answers }) => answers).length;
-  const levelIfAllRespond = truth === 'yes' && !isAsking ? 'fine' : 'unknown';
-  const level = truth === 'no' ? 'bad' : answering < members.length ? 'look' : levelIfAllRespond;
   const title =
     unasked > 0
       ? clusterTexts.partlyChecked(answering, members.length + unasked, unasked)
       : texts.answering(answering, members.length);
-  return <Tile subject="etcd" level={level} title={title} note={note} />;
+  return <Tile subject="etcd" level={LEVEL_NAMES[outcome]} title={title} note={note} />;
 }
 
 function Tile({

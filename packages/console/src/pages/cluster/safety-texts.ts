@@ -3,18 +3,14 @@ import { count } from '../base/texts-en.ts';
 
 const EN = {
   verdicts: (warnings: number) => ({
-    well: 'All is well: etcd is running and backed up',
-    'backups-well': 'The backups are healthy, but the state of etcd is unknown',
-    'quota-unknown': 'The backups are healthy, but etcd does not report its quota',
-    behind: 'etcd is ahead of the backups',
-    'lacks-newest': 'The newest changes are missing from the backups',
-    unchecked: 'No problem is known, but the backups have not been fully checked yet',
-    warned: `Backed up, with ${count(warnings, 'warning')}`,
-    'at-risk': 'This cluster needs attention',
+    good: 'All is well: etcd is running and backed up',
     unknown: 'It is not known whether this cluster is healthy and backed up',
-    asking: 'Checking this cluster…',
+    warning: `This cluster has ${count(warnings, 'warning')}`,
+    critical: 'This cluster needs attention',
   }),
-  notChecked: (questions: readonly string[]) => `etcd-ops could not yet check ${questions.join(', or ')}.`,
+  onlyEtcdUnknown: 'The backups are healthy, but the state of etcd is unknown',
+  asking: 'Checking this cluster…',
+  notChecked: (clauses: readonly string[]) => `etcd-ops could not check whether ${clauses.join(', or whether ')}.`,
   onlyBackups: 'No daemon writes to these backups, so it is not known whether the cluster is backed up elsewhere.',
   daemonGone:
     'This console reads the backups through the daemon on this host, which is not active now. To browse the backups without that daemon, start `etcd-ops ui` again.',
@@ -49,60 +45,26 @@ const EN = {
   answering: (answering: number, all: number) => `${answering} of ${count(all, 'member')} responded`,
   lastAnswer: (ago: string) => `Last seen ${ago}.`,
   checks: 'Checks',
-  invariants: {
-    chain: {
-      subject: 'Backup files',
-      question: 'whether the backup files are complete',
-      yes: 'Complete up to the newest change',
-      no: 'Missing or damaged',
-    },
-    history: {
-      subject: 'Recent changes',
-      question: 'whether recent changes are backed up',
-      yes: 'Backed up',
-      no: 'Not backed up',
-    },
-    keys: {
-      subject: 'Encryption',
-      question: 'whether the backups can be decrypted',
-      yes: 'The configured private keys match the backups',
-      no: 'The configured private keys do not match the backups',
-    },
-    records: {
-      subject: 'New machine',
-      question: 'whether a new machine can find the backups',
-      yes: 'Can find the backups and their settings',
-      no: 'Records that a new machine needs are missing from the store',
-    },
-    etcd: {
-      subject: 'etcd',
-      question: 'whether etcd is healthy',
-      yes: 'Has a quorum and free space',
-      no: 'No quorum, no free space, or damaged data',
-    },
-    alerts: {
-      subject: 'Alerts',
-      question: 'whether alerts are delivered',
-      yes: 'No delivery has failed',
-      no: 'Not delivered',
-    },
+  outcomes: {
+    current: 'Backups are current',
+    restorable: 'Backups can be restored',
+    etcd: 'etcd works',
+    intact: 'No data is lost',
   },
+  levels: { good: 'OK', unknown: 'Unknown', warning: 'Warning', critical: 'Critical' },
+  protections: { keys: 'Encryption', alerts: 'Alerts' },
 };
 
 const ZH: typeof EN = {
   verdicts: (warnings) => ({
-    well: '一切正常：etcd 在运行，且已备份',
-    'backups-well': '备份正常，etcd 的状态未知',
-    'quota-unknown': '备份正常，etcd 未报告其配额',
-    behind: '备份落后于 etcd',
-    'lacks-newest': '备份缺少最新的变更',
-    unchecked: '未发现问题，但备份尚未得到完整检查',
-    warned: `已备份，有 ${warnings} 条警告`,
-    'at-risk': '此集群需要处理',
+    good: '一切正常：etcd 在运行，且已备份',
     unknown: '无法确定此集群是否安全',
-    asking: '正在检查此集群…',
+    warning: `此集群有 ${warnings} 条警告`,
+    critical: '此集群需要处理',
   }),
-  notChecked: (questions) => `尚未能检查：${questions.join('、')}。`,
+  onlyEtcdUnknown: '备份正常，etcd 的状态未知',
+  asking: '正在检查此集群…',
+  notChecked: (clauses) => `无法确认${clauses.map((clause) => `“${clause}”`).join('、')}。`,
   onlyBackups: '没有守护进程写入这些备份，因此无法确定该集群是否在别处备份。',
   daemonGone:
     '此控制台通过本机的守护进程读取备份，而它目前不是活动守护进程。要直接浏览备份，请重新启动 `etcd-ops ui`。',
@@ -134,24 +96,9 @@ const ZH: typeof EN = {
   answering: (answering, all) => `${all} 个成员中 ${answering} 个有响应`,
   lastAnswer: (ago) => `最近一次响应在 ${ago}。`,
   checks: '检查项',
-  invariants: {
-    chain: { subject: '备份文件', question: '备份文件是否完整', yes: '直到最新变更都完整', no: '缺失或损坏' },
-    history: { subject: '最近的变更', question: '最近的变更是否已备份', yes: '已备份', no: '未备份' },
-    keys: { subject: '加密', question: '备份能否解密', yes: '已配置的密钥与备份匹配', no: '已配置的密钥与备份不匹配' },
-    records: {
-      subject: '异机恢复',
-      question: '新机器能否找到备份',
-      yes: '存储中有备份及其设置',
-      no: '存储中缺少新机器所需的记录',
-    },
-    etcd: {
-      subject: 'etcd',
-      question: 'etcd 是否健康',
-      yes: '达到法定人数，空间充足',
-      no: '不足法定人数、空间不足或数据损坏',
-    },
-    alerts: { subject: '告警通知', question: '告警能否送达', yes: '没有发送失败', no: '未能送达' },
-  },
+  outcomes: { current: '备份是最新的', restorable: '备份可以恢复', etcd: 'etcd 工作正常', intact: '没有数据丢失' },
+  levels: { good: '正常', unknown: '未知', warning: '警告', critical: '严重' },
+  protections: { keys: '加密', alerts: '告警通知' },
 };
 
 export const useSafetyTexts = textsHook({ en: EN, zh: ZH });

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { Icon } from '../parts/icon.tsx';
-import type { Level } from './judge-safety.ts';
+import type { Level } from './shown-health.ts';
 
 const SIGNS = { fine: 'check', look: 'warn', bad: 'bad', unknown: 'ring' } as const;
 

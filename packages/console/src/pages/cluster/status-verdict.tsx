@@ -6,9 +6,9 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { usePresent } from '../base/use-present.ts';
-import { safetyOf } from './judge-safety.ts';
 import { Verdict } from './safety-summary.tsx';
 import { useSafetyTexts } from './safety-texts.ts';
+import { healthOfStatus } from './shown-health.ts';
 
 const REFRESH_MS = 5_000;
 
@@ -37,8 +37,9 @@ export function useVerdict(cluster: string, enabled: boolean): PresentVerdict {
 export function StatusVerdict({ verdict, isAsking, warnings }: PresentVerdict & { warnings: number }): ReactNode {
   const texts = useSafetyTexts();
   const writerNote = useWriterNote(verdict);
-  const note = verdict?.verdict === 'unknown' ? texts.onlyBackups : writerNote;
-  return <Verdict safety={isAsking ? 'asking' : safetyOf(verdict, warnings)} warnings={warnings} note={note} />;
+  const isUnattended = verdict !== undefined && verdict.writer === undefined && verdict.verdict === 'unknown';
+  const note = isUnattended ? texts.onlyBackups : writerNote;
+  return <Verdict health={healthOfStatus(verdict)} isAsking={isAsking} warnings={warnings} note={note} />;
 }
 
 /** Returns the sentence that names the host of the active daemon. */

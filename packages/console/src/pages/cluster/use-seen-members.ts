@@ -14,8 +14,6 @@ export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> 
   seenMs: number;
   /** Whether the members have stopped responding since `seenMs`. */
   isUnknown: boolean;
-  /** Whether the console's own first poll is still pending. */
-  isAsking: boolean;
   /** The problems that the console found by polling etcd itself, after the watcher service's most recent poll. */
   problems: readonly HealthProblem[];
 }
@@ -36,11 +34,10 @@ export function useSeenMembers(cluster: string, { data: details, isOld }: Presen
   const ownPoll =
     memberPoll.data?.members.length !== 0 && memberPoll.dataUpdatedAt > watcherSeenMs ? memberPoll.data : undefined;
   const { members = [], alarms = [] } = ownPoll ?? details ?? {};
-  const pendingQuery = canPoll ? memberPoll : liveState;
   // A status below 500 means that the request was rejected, not that the members are down.
   const hasFailed = memberPoll.error instanceof ApiProblem && memberPoll.error.problem.status >= 500;
   const problems = (memberPoll.isOld ? undefined : memberPoll.data?.problems?.[language]) ?? [];
-  // Show a fault that the console has found only until the watcher service polls etcd again. If the watcher does not see the fault, then
+  // A fault that the console has found counts only until the watcher service polls etcd again. If the watcher does not see the fault, then
   // the fault lies in the connection between the console and etcd.
   const faultSignature = hasFailed ? 'request' : problems.map(({ id }) => id).join();
   // The time is taken anew only when the set of faults changes.
@@ -53,7 +50,6 @@ export function useSeenMembers(cluster: string, { data: details, isOld }: Presen
     seenMs: ownPoll === undefined ? watcherSeenMs : memberPoll.dataUpdatedAt,
     isUnknown:
       ownPoll === undefined ? details?.isSilent === true || isOld || (hasFailed && isFaultNewer) : memberPoll.isOld,
-    isAsking: pendingQuery.data === undefined && pendingQuery.error === null,
     problems: isFaultNewer ? problems : [],
   };
 }

@@ -6,11 +6,11 @@ import { hrefOf, type Route } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import type { ListedCluster } from '../cluster/shown-health.ts';
 import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
 import { oncePerCause, type SharedProblem } from '../problems/causes.ts';
 import { deletionRoutes } from './deletion-routes.ts';
-import type { JudgedCluster } from './judge-level.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { isDown, provenWords, wordOf } from './state-words.ts';
 import { barsPath } from '../timeline/view.ts';
@@ -41,8 +41,6 @@ export const COLUMNS = [
 ] as const;
 /** The maximum number of problems shown in a cluster's table row. The cluster's own page shows all of its problems. */
 const PROBLEMS_MAX = 4;
-/** A cluster's backups are highlighted as late if the newest backup is older than this. */
-const LATE_MS = 5 * 60_000;
 const SIGNS = { bad: 'bad', look: 'warn', unknown: 'ring', fine: 'dot' } as const;
 
 interface VirtualRowProps {
@@ -53,7 +51,7 @@ interface VirtualRowProps {
 }
 
 export function ClusterRow(props: {
-  cluster: JudgedCluster;
+  cluster: ListedCluster;
   /** The problems that the page shows above the list. */
   shared: readonly SharedProblem[];
   rowProps: VirtualRowProps;
@@ -63,7 +61,7 @@ export function ClusterRow(props: {
   const { cluster, shared, rowProps, isCurrent, onFocus } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
-  const { name, state, level, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
+  const { name, level, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
   // A problem that several clusters share is described once above the table, so the row only refers to it.
   const messages = oncePerCause(problems).map(({ group, message }) =>
     shared.some((one) => one.group?.key === group?.key) ? texts.seeAbove(group?.store) : message,
@@ -71,7 +69,7 @@ export function ClusterRow(props: {
   return (
     <div role="row" className={`board-row ${level}`} {...rowProps}>
       <span role="cell" className={`cell state-word ${level}`}>
-        <Icon sign={state === 'no-answer' ? 'ring' : SIGNS[level]} />
+        <Icon sign={SIGNS[level]} />
         <span>{wordOf(cluster, texts)}</span>
       </span>
       <span role="cell" className="cell c-name">
@@ -141,7 +139,7 @@ function NotKnown(): ReactNode {
   );
 }
 
-function Restorable({ cluster: { restorableTo } }: { cluster: FleetCluster }): ReactNode {
+function Restorable({ cluster: { restorableTo, outcomes } }: { cluster: FleetCluster }): ReactNode {
   const texts = useFleetTexts();
   const common = useTexts();
   const { language } = usePreferences();
@@ -154,7 +152,7 @@ function Restorable({ cluster: { restorableTo } }: { cluster: FleetCluster }): R
     );
   }
   const timeMs = Date.parse(restorableTo);
-  const isLate = nowMs - timeMs > LATE_MS;
+  const isLate = outcomes.current === 'warning' || outcomes.current === 'critical';
   return (
     <span role="cell" className={`cell c-restorable${isLate ? ' late' : ''}`}>
       <span className="phone-only">{texts.columns.restorable} </span>

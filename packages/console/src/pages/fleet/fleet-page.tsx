@@ -5,20 +5,18 @@ import { grouped } from '../base/grouped.ts';
 import { adjust, useRoute } from '../base/route.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime, zonedTime } from '../base/times.ts';
-import type { Level } from '../cluster/judge-safety.ts';
+import { LEVELS, toListed, type Level, type ListedCluster } from '../cluster/shown-health.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { PendingPage, useNoAnswerRemedy } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { sharedProblems, type SharedProblem } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
-import { judgeLevel, LEVELS, type JudgedCluster } from './judge-level.ts';
 import { useFleet } from './use-fleet.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { Scoreboard } from './scoreboard.tsx';
 import { matchesWords, wordOf } from './state-words.ts';
 
-const FRESH_MS = 60_000;
 const ADD_COMMAND = 'etcd-ops cluster add --help';
 
 const FILTERS = ['all', ...LEVELS] as const;
@@ -31,34 +29,30 @@ export function FleetPage(): ReactNode {
   useEffect(() => {
     document.title = `${texts.clusters} – etcd-ops`;
   }, [texts]);
-  const clusters = useMemo(
-    () => (data?.clusters ?? []).map((cluster) => ({ ...cluster, level: judgeLevel(cluster, isOld) })),
-    [data, isOld],
-  );
+  const clusters = useMemo(() => (data?.clusters ?? []).map((cluster) => toListed(cluster, isOld)), [data, isOld]);
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
   const { asOf, problems = [] } = data;
   const sharedByClusters = sharedProblems(clusters);
   // A problem of the fleet's own services becomes the headline, unless a cluster has a critical problem.
-  const isProblemHeadline = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
+  const isProblemHeadline = problems.length > 0 && clusters.every(({ verdict }) => verdict !== 'critical');
   return (
     <main className="page fleet">
       {isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
-      {!isProblemHeadline && <Headline clusters={clusters} nowMs={isOld ? undefined : Date.parse(asOf)} />}
+      {!isProblemHeadline && <Headline clusters={clusters} isOld={isOld} />}
       <Problems problems={[...problems, ...sharedByClusters]} leads={isProblemHeadline} />
       {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} shared={sharedByClusters} asOf={asOf} />}
     </main>
   );
 }
 
-/** Counts the clusters that need attention, and those backed up within the last minute. `nowMs` is undefined if the list is stale. */
-function Headline({ clusters, nowMs }: { clusters: readonly JudgedCluster[]; nowMs: number | undefined }): ReactNode {
+/** Counts the clusters that need attention, and those whose backups are current. */
+function Headline({ clusters, isOld }: { clusters: readonly ListedCluster[]; isOld: boolean }): ReactNode {
   const texts = useFleetTexts();
   if (clusters.length === 0) return <h1>{texts.noCluster}</h1>;
   const count = (wanted: Level): number => clusters.filter(({ level }) => level === wanted).length;
   // The level `bad` is critical, and `look` is a warning.
   const [bad, look, unknown] = [count('bad'), count('look'), count('unknown')];
-  // A missing time gives NaN, which fails the comparison.
-  const fresh = clusters.filter(({ restorableTo }) => (nowMs ?? NaN) - Date.parse(restorableTo ?? '') < FRESH_MS);
+  const current = clusters.filter(({ outcomes }) => outcomes.current === 'good');
   const titleWithoutProblems =
     unknown > 0 ? texts.notKnownOf(unknown, clusters.length) : texts.allFine(clusters.length);
   const title =
@@ -70,13 +64,13 @@ function Headline({ clusters, nowMs }: { clusters: readonly JudgedCluster[]; now
   return (
     <div className="lead">
       <h1>{title}</h1>
-      {nowMs !== undefined && <p className="soft">{texts.restorable(fresh.length, clusters.length)}</p>}
+      {!isOld && <p className="soft">{texts.restorable(current.length, clusters.length)}</p>}
     </div>
   );
 }
 
 function Board(props: {
-  clusters: readonly JudgedCluster[];
+  clusters: readonly ListedCluster[];
   shared: readonly SharedProblem[];
   asOf: string;
 }): ReactNode {

@@ -20,8 +20,8 @@ const EN = {
   allFine: (total: number) => (total === 1 ? 'Your cluster is healthy' : `All ${grouped(total)} clusters are healthy`),
   restorable: (fresh: number, total: number) =>
     total === 1
-      ? `Its backups are ${fresh === 1 ? '' : 'not '}current to within a minute.`
-      : `The backups of ${fresh === total ? 'all' : `${grouped(fresh)} of ${grouped(total)}`} clusters are current to within a minute.`,
+      ? `Its backups are ${fresh === 1 ? '' : 'not known to be '}current.`
+      : `The backups of ${fresh === total ? 'all' : `${grouped(fresh)} of ${grouped(total)}`} clusters are known to be current.`,
   asOf: (time: string) => `As of ${time}`,
   noAnswerSince: (time: string) => `No response since ${time}.`,
   shownOfThen: 'The page shows the last data that it received.',
@@ -94,8 +94,8 @@ const ZH: FleetTexts = {
   allFine: (total) => (total === 1 ? '集群一切正常' : `${total} 个集群全部正常`),
   restorable: (fresh, total) =>
     total === 1
-      ? `备份${fresh === 1 ? '已' : '未'}覆盖到最近一分钟。`
-      : `${fresh === total ? '各' : `其中 ${fresh} 个`}集群的备份已覆盖到最近一分钟。`,
+      ? `${fresh === 1 ? '' : '无法确认'}备份是最新的。`
+      : `${fresh === total ? '各' : `其中 ${fresh} 个`}集群的备份已确认是最新的。`,
   asOf: (time) => `截至 ${time}`,
   noAnswerSince: (time) => `自 ${time} 起无响应。`,
   shownOfThen: '页面显示的是最后收到的数据。',

@@ -10,20 +10,19 @@ import {
   type RefObject,
 } from 'react';
 import { grouped } from '../base/grouped.ts';
-import type { Level } from '../cluster/judge-safety.ts';
+import { LEVELS, type Level, type ListedCluster } from '../cluster/shown-health.ts';
 import type { SharedProblem } from '../problems/causes.ts';
 import { ClusterRow, COLUMNS } from './cluster-row.tsx';
-import { LEVELS, type JudgedCluster } from './judge-level.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 
-type Row = { kind: 'group'; level: Level; count: number } | { kind: 'cluster'; cluster: JudgedCluster };
+type Row = { kind: 'group'; level: Level; count: number } | { kind: 'cluster'; cluster: ListedCluster };
 
 const ESTIMATED_HEIGHTS_PX = { group: 40, bad: 57, look: 57, unknown: 33, fine: 33 };
 /** The height of the sticky table header, which must not cover the focused row. */
 const HEAD_PX = 36;
 
 /** The virtualized table of a fleet, with one row for each cluster. The arrow keys move between rows. */
-export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: readonly SharedProblem[] }): ReactNode {
+export function Scoreboard(props: { clusters: readonly ListedCluster[]; shared: readonly SharedProblem[] }): ReactNode {
   const { clusters, shared } = props;
   const texts = useFleetTexts();
   const board = useRef<HTMLDivElement>(null);
@@ -138,7 +137,7 @@ function useArrowKeys(
   return { current, setCurrent, onKeyDown };
 }
 
-function rowsOf(clusters: readonly JudgedCluster[]): Row[] {
+function rowsOf(clusters: readonly ListedCluster[]): Row[] {
   return LEVELS.flatMap((level): Row[] => {
     const ofLevel = clusters.filter((cluster) => cluster.level === level);
     if (ofLevel.length === 0) return [];

@@ -11,7 +11,7 @@ test('a deletion is the word for a cluster that serves', () => {
 
 test('every state has a word of its own in both languages', () => {
   for (const { states } of Object.values(FLEET_TEXTS)) {
-    expect(new Set(Object.values(states)).size).toBe(Object.keys(CLUSTER_STATES).length);
+    expect(new Set(Object.values(states)).size).toBe(CLUSTER_STATES.length);
   }
 });
 

@@ -1,7 +1,7 @@
 import type { ClusterState, FleetCluster } from '@etcd-ops/http-api';
 import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
-import type { Level } from '../cluster/judge-safety.ts';
+import type { Level } from '../cluster/shown-health.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
 /**

@@ -3,11 +3,12 @@ import type { ReactNode } from 'react';
 import { useTexts } from '../base/preferences.ts';
 import { useClusters, useTimeline } from '../base/queries.ts';
 import type { ClusterRoute } from '../base/route.ts';
+import { OutcomeList } from '../cluster/outcomes.tsx';
 import { Evidence } from '../cluster/safety-summary.tsx';
+import { healthOfStatus } from '../cluster/shown-health.ts';
 import { StatusVerdict, useVerdict, useWriterNote } from '../cluster/status-verdict.tsx';
 import { AlarmStrip } from '../deleted/alarm-strip.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
-import { criticalFirst } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { usePresentMembers } from '../problems/use-present-members.ts';
 import { TimelineBrowser } from './timeline-browser.tsx';
@@ -15,7 +16,8 @@ import { useReach } from './use-reach.ts';
 
 /**
  * The start page for a repository or snapshot file that the console reads directly, as on a standby or a workstation. For a repository, it
- * shows the verdict and the problems of `etcd-ops status`. It adds the problems that the console finds by polling the members itself.
+ * shows the verdict and the problems of `etcd-ops status`. A file or a copy has no verdict, so the page shows the
+ * problems of the members that the console polls.
  */
 export function StoredTimelinePage(props: {
   route: ClusterRoute;
@@ -31,9 +33,8 @@ export function StoredTimelinePage(props: {
   const { verdict, isAsking } = verdictState;
   const writerNote = useWriterNote(verdict);
   const timelineQuery = useTimeline(cluster);
-  // If both report the same problem, the console's own finding is shown.
-  const otherProblems = (verdict?.problems ?? []).filter(({ id }) => members.problems.every((own) => own.id !== id));
-  const problems = [...members.problems, ...otherProblems].toSorted(criticalFirst);
+  const problems = verdict?.outcomes === undefined ? members.problems : verdict.problems;
+  const { outcomes } = healthOfStatus(verdict);
   const isStoreReported = problems.some(({ id }) => id === 'store-unreadable');
   // A critical problem takes the place of the headline.
   const leads = problems[0]?.severity === 'critical';
@@ -48,7 +49,7 @@ export function StoredTimelinePage(props: {
       )}
       {timeline && <AlarmStrip cluster={cluster} timeline={timeline} />}
       {!timeline && timelineQuery.error === null && <Waiting>{common.loading}</Waiting>}
-      {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} invariants={verdict?.invariants} />}
+      {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} outcomes={outcomes} />}
       {timeline?.newest !== undefined && (
         <TimelineBrowser
           {...props}
@@ -59,6 +60,7 @@ export function StoredTimelinePage(props: {
           isFailureShown={timelineQuery.error !== null || isStoreReported}
         />
       )}
+      {verdict?.outcomes !== undefined && <OutcomeList outcomes={outcomes} />}
     </main>
   );
 }
