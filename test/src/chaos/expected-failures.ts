@@ -85,21 +85,4 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
       'stays down for longer, the clone cannot be told from a renamed host. The original raises the alarm when it is ' +
       'back, but the clone sends heartbeats until its next listing shows the conflict.',
   },
-  'page-during-repeated-waits': {
-    drill: 'admin',
-    round: /recreate-[a-z-]+,(?:.+,)?(?:recreate-[a-z-]+|reboot|kill-daemon|upgrade|fail-over)/,
-    finding: /^harmless acts have paged somebody: not-stored open, not-stored ended$/,
-    reason:
-      'A renamed host may be a clone, so it waits two minutes before it writes. Each restart begins that wait anew, ' +
-      'and a standby has its own. The alert is true then: no change has reached the store for over three minutes.',
-  },
-  'overdue-after-clock-step': {
-    drill: 'admin',
-    round: /set-clock-ahead/,
-    finding:
-      /^(?:status|check|the console) on the active host falsely reports not-stored \([1-3] times; set-clock-ahead;/,
-    reason:
-      'After the clock has jumped ahead by more than three minutes, the last upload seems that old until the next one. ' +
-      'Nothing is sent. A machine that was suspended sees the same jump, and its uploads are really overdue.',
-  },
 };

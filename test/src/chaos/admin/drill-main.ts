@@ -10,9 +10,9 @@
  * Rounds mostly wait, so about five can run on one core.
  *
  * `--harmless` plays other rounds (harmless/plan.ts), on one host, on three hosts and on a fleet. During each act, it asks `status`,
- * `check`, the console, the webhook and the shipped alert rules, on every kind of machine. ../oracle/reports.ts has the rules for their
- * answers. A round also fails if an operator is paged, or if a problem remains at its end. The last rounds cause real faults, which must be
- * reported in time. A round takes about ten minutes and half a core.
+ * `check`, the console, the webhook and the shipped alert rules, on every kind of machine. harmless/judge.ts compares their answers with
+ * what etcd has acknowledged and what the bucket holds. A round also fails if a problem remains at its end. The last rounds cause real
+ * faults, which must be reported in time. A round takes about ten minutes and half a core.
  *
  * With `--harmless`, the acts follow their layout: `--acts fleet:kill-watcher,add-cluster`. `--watch 60` shortens the five minutes after
  * the acts to 60 s. `--program main.js` tests the bundle of another version.

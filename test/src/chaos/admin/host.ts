@@ -9,13 +9,10 @@ import { Keys, UserShell, type CliOptions, type CliResult, type RunningCli } fro
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 import { NO_FAULTS } from '../world/process-faults.ts';
 import type { Machine } from './harmless/machines.ts';
+import { DELTA_PERIOD_MS, WRITE_PERIOD_MS } from './periods.ts';
 
-export const DELTA_PERIOD_MS = 3_000;
-export const WRITE_PERIOD_MS = 2_000;
 /** The pause after which systemd would start a daemon that has exited. */
 const RESTART_MS = 15_000;
-/** A daemon renews its lease this often, and for three times as long. */
-const RENEW_MS = 60_000;
 /** The oracle reads the last writes within this time. */
 const SETTLE_MS = 2_000;
 const FAULT_HOOK = new URL('../world/fault-hook.ts', import.meta.url).href;
@@ -51,13 +48,9 @@ export class Host implements AsyncDisposable {
   /** The executable of an earlier release, which the next daemon runs. */
   executable: string | undefined;
   clockOffsetMs = 0;
-  /** When the daemon was last told to stop cleanly while it was active. */
-  releasedMs = -Infinity;
   isDown = false;
   isMemberDown = false;
   readonly #options: HostOptions;
-  /** When the clock last jumped so far ahead that the daemon may take its lease for expired. */
-  #jumpedMs = -Infinity;
   readonly #runs: RunningCli[] = [];
   readonly #timers: NodeJS.Timeout[];
   #isEnabled = false;
@@ -99,7 +92,6 @@ export class Host implements AsyncDisposable {
 
   /** Shifts the wall clock that etcd-ops sees on this host, including in the running daemon. */
   async setClock(clockOffsetMs: number): Promise<void> {
-    if (clockOffsetMs - this.clockOffsetMs > 2 * RENEW_MS) this.#jumpedMs = Date.now();
     this.clockOffsetMs = clockOffsetMs;
     await writeFile(join(this.disk, 'faults.json'), JSON.stringify({ ...NO_FAULTS, clockOffsetMs }));
   }
@@ -126,9 +118,6 @@ export class Host implements AsyncDisposable {
   }
 
   async stopDaemon(signal?: NodeJS.Signals): Promise<void> {
-    // A daemon does not release a lease that seems expired. Until its next renewal, a stop is therefore like a crash.
-    const releases = signal !== 'SIGKILL' && Date.now() - this.#jumpedMs > RENEW_MS;
-    if (this.role === 'active' && releases) this.releasedMs = Date.now();
     this.#isEnabled = false;
     await this.#runs.at(-1)?.stop(signal);
   }
@@ -145,13 +134,21 @@ export class Host implements AsyncDisposable {
     this.#isPaused = false;
   }
 
-  /** Stops the member, does something, and starts the member again. */
-  async whileMemberDown(work: () => Promise<unknown>): Promise<void> {
+  async stopMember(how: 'stop' | 'kill' = 'stop'): Promise<void> {
     this.isMemberDown = true;
-    await this.etcd.stop();
-    await work();
+    await this.etcd[how]();
+  }
+
+  async startMember(): Promise<void> {
     await this.etcd.restart();
     this.isMemberDown = false;
+  }
+
+  /** Stops the member, does something, and starts the member again. */
+  async whileMemberDown(work: () => Promise<unknown>, how?: 'kill'): Promise<void> {
+    await this.stopMember(how);
+    await work();
+    await this.startMember();
   }
 
   /** Shuts the machine down, does something, and boots it again. */
@@ -163,6 +160,14 @@ export class Host implements AsyncDisposable {
     await delay(SETTLE_MS);
     this.isDown = false;
     if (wasEnabled) this.startDaemon();
+  }
+
+  /** Kills the daemon and the member, does something, and boots the machine again. */
+  async whilePowerIsCut(work: () => Promise<unknown>): Promise<void> {
+    this.isDown = true;
+    await Promise.all([this.stopDaemon('SIGKILL'), this.whileMemberDown(work, 'kill')]);
+    this.isDown = false;
+    this.startDaemon();
   }
 
   async editConfig(edit: (text: string) => string): Promise<void> {
@@ -183,14 +188,6 @@ export class Host implements AsyncDisposable {
       ?.at(-1);
     if (last === undefined) return 'starting';
     return last === 'Backing up' ? 'active' : 'standby';
-  }
-
-  /** Whether the daemon has a new host name, and uploads nothing yet because it may be a clone. */
-  get isWaitingAsClone(): boolean {
-    const last = this.errors()
-      .match(/awaiting-previous-writer|"task-done".*"kind":"delta"/g)
-      ?.at(-1);
-    return this.container !== undefined && last === 'awaiting-previous-writer';
   }
 
   log(): string {

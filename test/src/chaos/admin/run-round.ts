@@ -94,11 +94,8 @@ export function hasHeartbeat({ webhook }: Pick<Site, 'webhook'>, sinceMs: number
   return webhook.calls.some(({ path, atMs }) => path === '/heartbeat' && atMs >= sinceMs);
 }
 
-export function listAlerts(
-  { webhook }: Pick<Site, 'webhook'>,
-  isListed: (cluster?: string) => boolean = () => true,
-): string[] {
-  return eventsOf(webhook.calls)
-    .filter(({ cluster }) => isListed(cluster))
-    .map(({ what, problem }) => (problem === undefined ? what : `${problem.id} ${problem.state}`));
+export function listAlerts({ webhook }: Pick<Site, 'webhook'>): string[] {
+  return eventsOf(webhook.calls).map(({ what, problem }) =>
+    problem === undefined ? what : `${problem.id} ${problem.state === 'open' ? problem.severity : problem.state}`,
+  );
 }

@@ -3,7 +3,8 @@ import { readFile, rm } from 'node:fs/promises';
 import { tempDir } from '@etcd-ops/test-kit';
 import { startS3Bucket, startWebhook, type CliResult } from '../../fixture/index.ts';
 import { Oracle } from '../oracle/oracle.ts';
-import { DELTA_PERIOD_MS, Host, type HostOptions } from './host.ts';
+import { Host, type HostOptions } from './host.ts';
+import { DELTA_PERIOD_MS } from './periods.ts';
 
 export type Site = Awaited<ReturnType<typeof startSite>>;
 

@@ -54,7 +54,8 @@ export async function runBucketOutage(isVerbose: boolean): Promise<void> {
   const [store, revision] = [await openStore(s3.spec), await keys.put('kept', 'from afterwards')];
   await eventually(() => untilRestorable(store, 'prod', revision), PATIENCE);
   for (const host of hosts.slice(1)) assert.doesNotMatch(await journalOf(host), /taking over/);
-  assert.match(await active.run('etcd-ops status -o json'), /"gap"/);
+  // A gap is critical for an hour.
+  assert.match(await active.run('etcd-ops status -o json || echo "exit $?"'), /"gap".*exit 8/s);
 
   const wanted = await keys.values();
   await keys.deletePrefix('churn/');

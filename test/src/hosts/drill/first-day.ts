@@ -16,7 +16,7 @@ import { PROGRAM_FOLDER, startSurvivors, type Survivors } from './total-loss-sit
 const PASSWORD = 'a long $ecret';
 const WEBHOOK_PORT = 8080;
 const PATIENCE = { timeoutMs: 300_000, intervalMs: 1_000 };
-const STATUS = { exitCodes: [0, ERROR_CODES.BUS_UNREACHABLE.exit] };
+const STATUS = { exitCodes: [0, ERROR_CODES.CRITICAL_PROBLEM.exit] };
 const CTRL_C = '\u0003';
 
 interface Day {

@@ -7,7 +7,7 @@ import { connectTasks, startS3Bucket } from '../../../fixture/index.ts';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
 import { LASTING, type FleetCluster, type FleetStage } from './fleet-stage.ts';
 import { WAIT } from './host-stage.ts';
-import { OF_OUTAGE, type Act } from './stage.ts';
+import type { Act } from './stage.ts';
 
 /** The watchers share the clusters out within this time. */
 const BALANCE_MS = 20_000;
@@ -74,10 +74,7 @@ async function retire(fleet: FleetStage, random: Random): Promise<string> {
   const etcd = await fleet.addEtcd(cluster);
   await add(fleet, cluster, { etcd, s3: fleet.s3 });
   await using tasks = await connectTasks(fleet.nats);
-  // `backup-fails` is left out, because the removed cluster's task must not be reported under that id later.
-  const outage = { ids: OF_OUTAGE.filter((id) => id !== 'backup-fails'), cluster };
-  const failing = { ids: ['backup-fails'], cluster, machine: 'backup-machine' };
-  fleet.caused.add(outage).add(failing);
+  fleet.stopped.add(etcd);
   await etcd.stop();
   const task = { version: 1, id: randomUUID(), kind: 'full', cause: 'request', cluster } as const;
   await eventually(
@@ -88,6 +85,5 @@ async function retire(fleet: FleetStage, random: Random): Promise<string> {
   await eventually(() => fleet.services.logs().some((log) => log.split('\n').some(hasFailed)), WAIT);
   fleet.clusters.delete(cluster);
   await fleet.apply();
-  for (const truth of [outage, failing]) fleet.caused.delete(truth);
   return cluster;
 }

@@ -3,18 +3,19 @@ import { eventually, freePorts, QUIET_SCHEDULE, startNats, tempDir, type TestEtc
 import { enterUi } from '../../../console/start-ui.ts';
 import { runCliOk, startS3Bucket, startWebhook, UserShell, type S3Bucket } from '../../../fixture/index.ts';
 import { startPrometheus } from '../../../observe/prometheus.ts';
-import { Backlog } from '../../oracle/backlog.ts';
 import { PATIENT_COMMAND } from '../../oracle/new-machine.ts';
 import { Oracle } from '../../oracle/oracle.ts';
-import type { Truth } from '../../oracle/reports.ts';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
-import { DELTA_PERIOD_MS, WRITE_PERIOD_MS } from '../host.ts';
+import { DELTA_PERIOD_MS } from '../periods.ts';
+import { Application } from './application.ts';
 import { WAIT } from './host-stage.ts';
-import { SCRAPE_MS, UNSTORED_MS } from './limits.ts';
+import { LIMIT_MS, SCRAPE_MS } from './limits.ts';
 import { Machines } from './machines.ts';
 import { observersOn, rulesObserver, webhookObserver, type Seat } from './observers.ts';
+import { Refusal } from './refusal.ts';
 import { Services } from './services.ts';
-import { truthsOf, type Stage } from './stage.ts';
+import type { Stage } from './stage.ts';
+import { StoredChain } from './stored-chain.ts';
 import { setUpWorkstation, WORKSTATION } from './workstation.ts';
 
 export const BACKUP_MACHINE = 'the backup machine';
@@ -37,22 +38,18 @@ export async function startFleet(owned: AsyncDisposableStack) {
   const s3 = owned.use(await startS3Bucket());
   const webhook = owned.use(await startWebhook());
   const nats = owned.use(await startNats());
+  const applications = new Map<TestEtcd, Application>();
   const addEtcd = async (name: string): Promise<TestEtcd> => {
-    const [etcd] = await machines.startEtcd(name, 1, owned);
-    await machines.keysOf(etcd!).put(`/${name}`, 'value');
-    return etcd!;
+    const etcd = (await machines.startEtcd(name, 1, owned))[0]!;
+    const own = machines.keysOf(etcd);
+    await own.put(`/${name}`, 'value');
+    applications.set(etcd, owned.use(new Application(() => own, { isIdle: name !== 'busy' })));
+    return etcd;
   };
   const [busy, idle] = await Promise.all([addEtcd('busy'), addEtcd('idle')]);
-  const keys = machines.keysOf(busy);
-  const write = (): void => void keys.put(`/busy/${Date.now()}`, 'value').catch(() => undefined);
-  owned.adopt(setInterval(write, WRITE_PERIOD_MS), clearInterval);
-  const backlogs = LASTING.map((name) => {
-    const own = name.startsWith('busy') ? keys : machines.keysOf(idle);
-    return owned.use(new Backlog(name, s3.bucket, () => own.revision()));
-  });
   const oracle = owned.use(
     await Oracle.start({
-      keys,
+      keys: machines.keysOf(busy),
       s3,
       webhook,
       deltaPeriodMs: DELTA_PERIOD_MS,
@@ -67,11 +64,18 @@ export async function startFleet(owned: AsyncDisposableStack) {
   const clusters = new Map<string, FleetCluster>(
     [...LASTING, ...OTHERS].map((name) => [name, { etcd: name.startsWith('busy') ? busy : idle, s3 }]),
   );
+  /** The clusters that the fleet may know: from before the `apply` that adds them, until after the one that removes them. */
+  const registered = new Map<string, { etcd: TestEtcd; chain: StoredChain; registeredMs: number }>();
   const apply = async (): Promise<void> => {
+    for (const [name, { etcd, s3: own }] of clusters) {
+      if (registered.has(name)) continue;
+      registered.set(name, { etcd, chain: new StoredChain(name, own.bucket), registeredMs: Date.now() });
+    }
     const entries = [...clusters].map(([name, cluster]) => entryOf(name, cluster, machines));
     await writeFile(scratch.file('clusters.yaml'), JSON.stringify({ clusters: entries }));
     const words = ['apply', '--prune', '--config', scratch.file('clusters.yaml'), '--nats', nats.url];
     await runCliOk(words, shell.options({ through }));
+    for (const name of registered.keys()) if (!clusters.has(name)) registered.delete(name);
   };
   await apply();
   const prometheus = owned.use(await startPrometheus([], SCRAPE_MS));
@@ -80,9 +84,9 @@ export async function startFleet(owned: AsyncDisposableStack) {
     new Services({ scratch, s3, through, prometheus, notifications, natsUrl: nats.url, ports: await freePorts(12) }),
   );
   await Promise.all(SERVICE_NAMES.map((name) => services.start(name)));
-  await eventually(() => backlogs.every(({ hasFull }) => hasFull), WAIT);
-  // From then on, the last change of the idle clusters is older than the limit of `not-stored`.
-  const actsFromMs = Date.now() + UNSTORED_MS;
+  await eventually(() => [...registered.values()].every(({ chain }) => chain.read().storedRevision > 0), WAIT);
+  // From then on, the last change of the idle clusters is older than the limit.
+  const actsFromMs = Date.now() + LIMIT_MS;
 
   const ui = owned.use(await enterUi(shell.start(['ui', '--port', '0', '--nats', nats.url], { through })));
   const seats = LASTING.map((cluster): Seat => {
@@ -92,19 +96,35 @@ export async function startFleet(owned: AsyncDisposableStack) {
     return { machine: 'backup-machine', cluster, showsAll: true, run: ask, ui };
   });
   const workstation = await setUpWorkstation({ machines, scratch, s3, clusters: LASTING }, owned);
-  /** The problems that an act has made true for now. */
-  const caused = new Set<Truth>();
+  const refusal = new Refusal(s3);
+  /** The etcds that an act has shut down. */
+  const stopped = new Set<TestEtcd>();
   const stage: Stage = {
     webhook,
     oracle,
     actsFromMs,
     observers: [
-      ...observersOn(BACKUP_MACHINE, () => seats),
-      ...observersOn(WORKSTATION, () => workstation),
+      ...observersOn(BACKUP_MACHINE, () => seats, 'store'),
+      ...observersOn(WORKSTATION, () => workstation, 'etcd'),
       webhookObserver(webhook),
       rulesObserver(prometheus),
     ],
-    truths: () => [...backlogs.flatMap(truthsOf), ...services.truths(), ...caused],
+    moments: () =>
+      [...registered].map(([cluster, { etcd, chain, registeredMs }]) => {
+        const { ackedRevision, ackedMs } = applications.get(etcd)!;
+        return {
+          cluster,
+          atMs: Date.now(),
+          registeredMs,
+          ackedRevision,
+          ackedMs,
+          ...chain.read(),
+          ...services.state(),
+          isMemberDown: stopped.has(etcd),
+          refusesUploads: refusal.isOn,
+          isClockWrong: false,
+        };
+      }),
     views: () => ({ targets: services.running(), run }),
     askStatus: async () => (await run(['status', '--cluster-name', LASTING[0]])).stdout,
     async end() {
@@ -112,7 +132,7 @@ export async function startFleet(owned: AsyncDisposableStack) {
       return services.logs();
     },
   };
-  return { ...stage, owned, s3, nats, busy, idle, clusters, services, caused, apply, addEtcd };
+  return { ...stage, owned, s3, nats, busy, idle, clusters, services, refusal, stopped, apply, addEtcd };
 }
 
 function entryOf(name: string, { etcd, s3 }: FleetCluster, { client }: Machines): object {

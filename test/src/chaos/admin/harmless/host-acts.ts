@@ -20,6 +20,7 @@ const RUN_MS = 40_000;
 /** The harmless acts on hosts. Each strikes the active host, unless its name says otherwise. */
 export const HOST_ACTS = {
   reboot: ({ active }) => active().whileDown(() => delay(5_000)),
+  'cut-power': cutPower,
   'restart-daemon': ({ active }) => restart(active(), 'SIGTERM'),
   'kill-daemon': ({ active }) => restart(active(), 'SIGKILL'),
   'pause-daemon': ({ active }, random) => active().pauseDaemon(random.integer(20, 90) * 1_000),
@@ -47,6 +48,15 @@ export const STANDBY_ACTS = {
 async function restart(host: Host, signal: NodeJS.Signals): Promise<void> {
   await host.stopDaemon(signal);
   host.startDaemon();
+}
+
+/** If there are standbys, the power stays off until one of them has taken over. */
+async function cutPower({ active, hosts, machines }: HostStage): Promise<void> {
+  const host = active();
+  await host.whilePowerIsCut(async () => {
+    await (hosts.length > 1 ? eventually(() => active() !== host, WAIT) : delay(5_000));
+    machines.renewBootId(host.name);
+  });
 }
 
 /** Stops the active daemon until a standby has taken over. */
@@ -77,7 +87,7 @@ async function failOver(stage: HostStage, random: Random): Promise<string> {
   const { hosts, peers, owned, scratch, oracle, machines } = stage;
   const host = stage.active();
   const name = `peer-${peers.length + 1}`;
-  // A standby that finds a sole member on loopback takes itself for a clone, and does not announce itself.
+  // The peer has no member of its own, so it reaches the sole member as any other machine would.
   const endpoint = hosts.length === 1 ? machines.advertisedUrlOf(host.etcd) : undefined;
   const peer = owned.use(await host.addPeer({ name, disk: scratch.file(name), machine: machines.add(name) }, endpoint));
   peers.push(peer);

@@ -1,23 +1,11 @@
 import type { S3Bucket } from '../../../fixture/index.ts';
 import { ACTIVE, STANDBY, type HostStage } from './host-stage.ts';
-import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
+import { LEASE_MS, NOTIFY_MS, OUTAGE_MS, PROBE_MS, RULE_MS } from './limits.ts';
 import { limitsOn, RULES, WEBHOOK } from './observers.ts';
+import { REFUSED_UPLOADS } from './refusal.ts';
 import type { Fault } from './stage.ts';
 import { WORKSTATION } from './workstation.ts';
 
-const OF_NO_DAEMON = ['no-daemon', 'not-stored', 'EtcdOpsServiceDown'];
-export const OF_REFUSAL = ['backup-fails', 'not-stored', 'not-captured', 'no-daemon', 'store.write'];
-export const OF_LOSS = [
-  'backups-lost',
-  'no-backup',
-  'newest-not-restorable',
-  'damaged',
-  'gap',
-  'backup.whole',
-  'backup.full',
-];
-/** `backup-fails` turns into `not-stored` just before its alert would fire, and the rule then waits anew. */
-export const REFUSAL_RULE_MS = UNSTORED_MS + RULE_MS.problem;
 /** The other machines learn of stopped backups from the lease in the bucket. */
 const FROM_THE_LEASE = { ...limitsOn(STANDBY, LEASE_MS), ...limitsOn(WORKSTATION, LEASE_MS) };
 
@@ -25,23 +13,26 @@ const FROM_THE_LEASE = { ...limitsOn(STANDBY, LEASE_MS), ...limitsOn(WORKSTATION
 export const HOST_FAULTS = {
   'all-daemons-die': {
     strike: ({ hosts }) => Promise.all(hosts.map((host) => host.stopDaemon('SIGKILL'))),
-    ids: OF_NO_DAEMON,
     clusters: ['prod'],
-    limitsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE, [RULES]: RULE_MS.down },
-    mayNotKnow: [`the console on ${ACTIVE}`],
+    warnsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE },
   },
   'all-daemons-hang': {
     strike: ({ hosts }) => Promise.resolve(hosts.forEach((host) => host.freezeDaemon())),
-    ids: OF_NO_DAEMON,
     clusters: ['prod'],
-    limitsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE, [RULES]: RULE_MS.down },
-    mayNotKnow: [`the console on ${ACTIVE}`],
+    warnsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE },
   },
   'store-refuses': {
-    strike: ({ s3 }) => refuseUploads(s3),
-    ids: OF_REFUSAL,
+    ...REFUSED_UPLOADS,
     clusters: ['prod'],
-    limitsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE, [WEBHOOK]: NOTIFY_MS, [RULES]: REFUSAL_RULE_MS },
+    warnsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE, [WEBHOOK]: NOTIFY_MS, [RULES]: RULE_MS },
+  },
+  'quorum-is-lost': {
+    strike: ({ hosts, active }) =>
+      Promise.all(hosts.filter(({ etcd }) => etcd !== active().etcd).map((host) => host.stopMember())),
+    repair: ({ hosts }) =>
+      Promise.all(hosts.filter(({ isMemberDown }) => isMemberDown).map((host) => host.startMember())),
+    clusters: ['prod'],
+    warnsMs: { ...limitsOn(ACTIVE, OUTAGE_MS), [WEBHOOK]: OUTAGE_MS },
   },
   'delta-is-deleted': loss((s3) => s3.bucket.remove(newest(s3, /^prod\/.*\/delta\//, 3))),
   'full-is-cut': loss((s3) => {
@@ -49,11 +40,6 @@ export const HOST_FAULTS = {
     s3.bucket.write(key, { body: s3.bucket.object(key)!.body.subarray(0, 100), modifiedAtMs: Date.now() });
   }),
 } satisfies Record<string, Fault<HostStage>>;
-
-export function refuseUploads({ server }: S3Bucket): Promise<void> {
-  const effect = { kind: 'refuse', status: 403, code: 'AccessDenied' } as const;
-  return Promise.resolve(server.faults.add({ matches: ({ method }) => method === 'PUT', times: Infinity, effect }));
-}
 
 /** Returns the key of the newest object of a kind, or of an earlier one. */
 export function newest({ bucket }: S3Bucket, kind: RegExp, rank = 1): string {
@@ -72,8 +58,8 @@ function loss(damage: (s3: S3Bucket) => unknown): Fault<HostStage> {
       oracle.noteDeletion();
       return Promise.resolve(damage(s3));
     },
-    ids: OF_LOSS,
+    isRepairedByDaemon: true,
     clusters: ['prod'],
-    limitsMs: { ...limitsOn(ACTIVE, PROBE_MS), [WEBHOOK]: PROBE_MS + NOTIFY_MS, [RULES]: PROBE_MS + RULE_MS.problem },
+    warnsMs: { ...limitsOn(ACTIVE, PROBE_MS), [WEBHOOK]: PROBE_MS + NOTIFY_MS, [RULES]: PROBE_MS + RULE_MS },
   };
 }

@@ -2,22 +2,21 @@ import { writeFile } from 'node:fs/promises';
 import { eventually, freePorts, tempDir } from '@etcd-ops/test-kit';
 import { enterUi } from '../../../console/start-ui.ts';
 import { startPrometheus } from '../../../observe/prometheus.ts';
-import { Backlog } from '../../oracle/backlog.ts';
-import type { Truth } from '../../oracle/reports.ts';
 import type { Host } from '../host.ts';
 import { startSite } from '../site.ts';
-import { HANDOVER_MS, SCRAPE_MS } from './limits.ts';
+import { Application } from './application.ts';
+import { SCRAPE_MS } from './limits.ts';
 import { Machines } from './machines.ts';
 import { observersOn, rulesObserver, webhookObserver, type Seat } from './observers.ts';
-import { OF_OUTAGE, truthsOf, type Stage } from './stage.ts';
+import { Refusal } from './refusal.ts';
+import type { Stage } from './stage.ts';
+import { StoredChain } from './stored-chain.ts';
 import { setUpWorkstation, WORKSTATION } from './workstation.ts';
 
 export const ACTIVE = 'the active host';
 export const STANDBY = 'a standby';
 /** A takeover after a crash takes up to three minutes. */
 export const WAIT = { timeoutMs: 300_000, intervalMs: 250 };
-/** `check` fails if the clocks differ by this much (docs/operations/monitoring.md). */
-const SKEW_MS_MAX = 60_000;
 
 export type HostStage = Awaited<ReturnType<typeof startHosts>>;
 
@@ -31,19 +30,22 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
     etcd: members[index]!,
     keys: machines.keysOf(members[index]!),
     httpPort: ports[index]!,
+    isQuiet: true,
   });
   const newMachine = machines.add('new-machine', { hasCertificates: false });
   const site = await startSite(owned, { host: partsOf('production', 0), through: newMachine() });
   const { host, s3, scratch, webhook } = site;
   const hosts = [host];
-  const backlog = owned.use(
-    new Backlog('prod', s3.bucket, () => (hosts.find((one) => !one.isMemberDown) ?? host).keys.revision()),
-  );
+  const peers: Host[] = [];
+  const all = (): Host[] => [...hosts, ...peers];
+  // A peer shares the member of another host, and can stop it too.
+  const isServing = ({ etcd }: Host): boolean => !all().some((one) => one.etcd === etcd && one.isMemberDown);
+  const application = owned.use(new Application(() => (hosts.find(isServing) ?? host).keys));
+  const [chain, refusal, registeredMs] = [new StoredChain('prod', s3.bucket), new Refusal(s3), Date.now()];
   const { exitCode, stderr } = await site.init(...machines.tlsFlags);
   if (exitCode !== 0) throw new Error(`init has ended with ${exitCode}:\n${stderr}`);
   host.startDaemon();
-  await eventually(() => backlog.hasFull && host.role === 'active', WAIT);
-  const activeSinceMs = Date.now();
+  await eventually(() => chain.read().storedRevision > 0 && host.role === 'active', WAIT);
   const keyFile = scratch.file('key-of-the-team.txt');
   await writeFile(keyFile, site.safe.recoveryKey, { mode: 0o600 });
   for (let index = 1; index < count; index++) {
@@ -67,9 +69,7 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
     eventually(() => hosts.slice(1).every(({ role }) => role === 'standby'), WAIT),
   ]);
 
-  const peers: Host[] = [];
   let lastActive = host;
-  const all = (): Host[] => [...hosts, ...peers];
   /** Returns the host whose daemon backs up, or did so last. */
   const active = (): Host => (lastActive = [lastActive, ...all()].find(({ role }) => role === 'active') ?? lastActive);
   const seatsOf = (chosen: Host[]): Seat[] =>
@@ -78,15 +78,34 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
     webhook,
     oracle: site.oracle,
     actsFromMs: 0,
-    pastTruths: [{ ids: ['no-daemon'], fromMs: 0, untilMs: activeSinceMs }],
     observers: [
       ...observersOn(ACTIVE, () => seatsOf([active()])),
       ...(count > 1 ? observersOn(STANDBY, () => seatsOf(all().filter((one) => one !== active()))) : []),
-      ...observersOn(WORKSTATION, () => workstation),
+      ...observersOn(WORKSTATION, () => workstation, 'etcd'),
       webhookObserver(webhook),
       rulesObserver(prometheus),
     ],
-    truths: () => [...truthsOf(backlog), ...truthsOfHosts(all(), count)],
+    moments() {
+      const roles = all().map(({ role }) => role);
+      const isRunning = roles.some((role) => role !== 'stopped' && role !== 'paused');
+      const { ackedRevision, ackedMs } = application;
+      return [
+        {
+          cluster: 'prod',
+          atMs: Date.now(),
+          registeredMs,
+          ackedRevision,
+          ackedMs,
+          ...chain.read(),
+          hasWriter: isRunning,
+          hasSender: isRunning,
+          isProcessDown: roles.some((role) => role !== 'active' && role !== 'standby'),
+          isMemberDown: !hosts.every(isServing),
+          refusesUploads: refusal.isOn,
+          isClockWrong: all().some(({ clockOffsetMs }) => clockOffsetMs !== 0),
+        },
+      ];
+    },
     views: () => ({ targets: all(), run: (words) => active().run(words) }),
     askStatus: async () => (await active().run(['status'])).stdout,
     async end() {
@@ -94,24 +113,5 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
       return all().map((one) => one.log());
     },
   };
-  return { ...site, ...stage, machines, hosts, peers, active, openSeat };
-}
-
-function truthsOfHosts(hosts: readonly Host[], members: number): Truth[] {
-  const isSkewed = hosts.some(({ clockOffsetMs }) => Math.abs(clockOffsetMs) >= SKEW_MS_MAX - 2_000);
-  // The first host of a sole member reaches it on loopback, so as a standby it does not announce itself (docs/internals/FORMAT.md).
-  const announced = members === 1 ? hosts.slice(1) : hosts;
-  // A handover is the normal work of a standby, so it is no problem until it is late. A host does not hand over to itself.
-  const isHandedOver = hosts
-    .filter(({ releasedMs }) => Date.now() - releasedMs < HANDOVER_MS)
-    .some((released) => announced.some((other) => other !== released && other.role === 'standby'));
-  return [
-    ...(isHandedOver || hosts.some(({ role }) => role === 'active') ? [] : [{ ids: ['no-daemon'] }]),
-    ...hosts.filter(({ role }) => role === 'paused').map(({ name }) => ({ ids: ['no-daemon'], machine: name })),
-    // A possible clone writes nothing to the bucket, so the workstation sees only that the uploads have stopped.
-    ...(hosts.some((host) => host.isWaitingAsClone) ? [{ ids: ['no-daemon'], machine: 'workstation' }] : []),
-    ...(members === 1 && hosts.some(({ isMemberDown }) => isMemberDown) ? [{ ids: OF_OUTAGE }] : []),
-    // `check` says that it does not know the age of a full snapshot that is dated in the future (docs/operations/monitoring.md).
-    ...(isSkewed ? [{ ids: ['etcd.clock', 'store.clock', 'backup.clock', 'full-old', 'backup.full'] }] : []),
-  ];
+  return { ...site, ...stage, machines, hosts, peers, refusal, active, openSeat };
 }

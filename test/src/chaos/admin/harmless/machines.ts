@@ -50,8 +50,7 @@ export class Machines {
   }
 
   add(name: string, { hasCertificates = true } = {}): Machine {
-    const bootId = this.#scratch.file(`boot-id-${name}`);
-    writeFileSync(bootId, `${randomUUID()}\n`);
+    const bootId = this.renewBootId(name);
     const files = [bootId, this.#scratch.file('hosts'), hasCertificates ? '' : dirname(this.client.caFile)];
     return (container = name) => [
       'unshare',
@@ -64,6 +63,13 @@ export class Machines {
       container,
       ...files,
     ];
+  }
+
+  /** Gives a machine a new boot id, as a start of its kernel does. Returns the file that holds the id. */
+  renewBootId(name: string): string {
+    const file = this.#scratch.file(`boot-id-${name}`);
+    writeFileSync(file, `${randomUUID()}\n`);
+    return file;
   }
 
   /** Returns the address at which other machines reach a member. */

@@ -3,19 +3,16 @@ import { notificationSchema, type Notification } from '@etcd-ops/bus';
 import type { RunningUi } from '../../../console/start-ui.ts';
 import type { CliResult, Webhook } from '../../../fixture/index.ts';
 import type { Prometheus } from '../../../observe/prometheus.ts';
-import type { Reading, Report } from '../../oracle/reports.ts';
+import type { Reading, Report, Sight } from './judge.ts';
 import { LAG_MS } from './limits.ts';
+import { readCommand, reportsOf, type Level, type Listed } from './readings.ts';
+import type { OutcomeId } from './truth.ts';
 
 export const WEBHOOK = 'the webhook';
 export const RULES = 'the alert rules';
 
-/** The exit code of `status` if no daemon responds, as during a handover. It says nothing about the backups. */
-const NO_RESPONSE = 10;
-
-export interface Observer {
-  name: string;
-  lagMs: number;
-  /** Returns undefined while there is no machine to ask. */
+export interface Observer extends Sight {
+  /** Returns undefined while there is nothing to ask. */
   ask(): Promise<Reading | undefined>;
 }
 
@@ -30,21 +27,15 @@ export interface Seat {
   ui: RunningUi;
 }
 
-interface Listed {
-  cluster?: string;
-  name?: string;
-  problems?: { id: string; severity: string; message: string }[];
-  clusters?: Listed[];
-  findings?: { id: string; level: string; why: string }[];
-}
-
 /** Returns `status`, `check` and the console in one role. If several seats have that role, each observer asks them in turn. */
-export function observersOn(role: string, seats: () => readonly Seat[]): Observer[] {
+export function observersOn(role: string, seats: () => readonly Seat[], lacks?: Sight['lacks']): Observer[] {
   const observer = (what: string, lagMs: number, ask: (seat: Seat) => Promise<Reading>): Observer => {
     let turn = 0;
     return {
       name: `${what} on ${role}`,
       lagMs,
+      // `check` is always given the bucket.
+      lacks: what === 'check' && lacks === 'store' ? undefined : lacks,
       async ask() {
         const all = seats();
         const seat = all[turn++ % all.length];
@@ -54,11 +45,9 @@ export function observersOn(role: string, seats: () => readonly Seat[]): Observe
       },
     };
   };
-  return [
-    observer('status', LAG_MS.command, (seat) => askCommand(seat, ['status'])),
-    observer('check', LAG_MS.command, (seat) => askCommand(seat, ['check', '--max-age', '25h', '--fail-on-critical'])),
-    observer('the console', LAG_MS.console, askConsole),
-  ];
+  const command = (what: string, ...flags: string[]): Observer =>
+    observer(what, LAG_MS.command, async (seat) => readCommand(await seat.run([what, ...flags, '-o', 'json'])));
+  return [command('status'), command('check', '--max-age', '25h'), observer('the console', LAG_MS.console, askConsole)];
 }
 
 /** Gives the three observers of a role the same limit. */
@@ -66,26 +55,26 @@ export function limitsOn(role: string, limitMs: number): Record<string, number> 
   return Object.fromEntries(['status', 'check', 'the console'].map((what) => [`${what} on ${role}`, limitMs]));
 }
 
-/** An answer has the problems that are open, and the one-time events since the previous answer. */
+/** An answer has the problems that are open, and all notifications since the previous answer. */
 export function webhookObserver(webhook: Webhook): Observer {
   const open = new Map<string | undefined, Report>();
   let read = 0;
   return {
     name: WEBHOOK,
     lagMs: LAG_MS.webhook,
+    alerts: 'sent',
     ask() {
       const events = eventsOf(webhook.calls.slice(read));
       read = webhook.calls.length;
       const news = events.flatMap(({ what, cluster, text, problem }) => {
-        const report = { id: problem?.id ?? what, isCritical: problem?.severity !== 'warning', cluster, message: text };
+        const report = { id: problem?.id ?? what, level: problem?.severity ?? 'warning', cluster, message: text };
         if (problem?.state === 'open') open.set(problem.key, report);
         if (problem?.state === 'ended') open.delete(problem.key);
         return problem?.state === 'ended' ? [] : [report];
       });
       const reports = [...new Set([...open.values(), ...news])];
       // Without any call, silence may mean that no sender has the address.
-      const isWired = webhook.calls.length > 0;
-      return Promise.resolve(isWired ? { kind: 'known', reports } : { kind: 'failed', reports, reason: 'no call' });
+      return Promise.resolve(webhook.calls.length > 0 ? { reports } : { reports, failure: 'no call' });
     },
   };
 }
@@ -101,65 +90,42 @@ export function rulesObserver(prometheus: Prometheus): Observer {
   interface Alerts {
     alerts: { state: string; labels: Record<string, string>; annotations: { summary: string } }[];
   }
+  let hasScraped = false;
   return {
     name: RULES,
     lagMs: LAG_MS.rules,
+    alerts: 'scraped',
     async ask() {
+      hasScraped ||=
+        (await prometheus.ask<{ result: unknown[] }>('query', { query: 'etcdops_outcome' })).result.length > 0;
+      if (!hasScraped) return undefined;
       const { alerts } = await prometheus.ask<Alerts>('alerts');
-      const { result } = await prometheus.ask<{ result: unknown[] }>('query', { query: 'etcdops_build_info' });
       const reports = alerts
         .filter(({ state }) => state === 'firing')
-        .map(({ labels: { id, alertname, severity, cluster }, annotations }) => ({
+        .map(({ labels: { id, alertname, severity, cluster, outcome }, annotations }): Report => ({
           id: id ?? alertname!,
-          isCritical: severity === 'critical',
+          level: severity === 'critical' ? 'critical' : 'warning',
+          outcome: outcome as OutcomeId | undefined,
           cluster,
           message: annotations.summary,
         }));
-      return result.length > 0
-        ? { kind: 'known', reports }
-        : { kind: 'unknown', reports, reason: 'nothing is scraped' };
+      return { reports };
     },
   };
-}
-
-async function askCommand(seat: Seat, words: readonly string[]): Promise<Reading> {
-  const { exitCode, stdout, stderr } = await seat.run([...words, '-o', 'json']);
-  const listed = (stdout.startsWith('{') ? JSON.parse(stdout) : {}) as Listed;
-  if (listed.problems === undefined) {
-    return { kind: 'failed', reports: [], reason: `exit ${exitCode} on ${seat.machine}: ${stdout}${stderr}` };
-  }
-  const reports = reportsOf(listed);
-  if (exitCode === 0 || reports.some(({ isCritical }) => isCritical)) return { kind: 'known', reports };
-  if (words[0] === 'status' && exitCode === NO_RESPONSE) {
-    return { kind: 'unknown', reports, reason: `exit ${exitCode}, ${reports.map(({ id }) => id).join(', ')}` };
-  }
-  // A monitoring system pages for the exit code alone.
-  const failure = { id: `exit-${exitCode}`, isCritical: true, cluster: seat.cluster, message: stderr.trim() };
-  return { kind: 'known', reports: [...reports, failure] };
 }
 
 /** As the pages do, it asks the daemon or fleet, and turns to the verdict of `status` if there is none that responds. */
 async function askConsole({ ui, cluster }: Seat): Promise<Reading> {
   const fleet = await ui.send('fleet');
   const text = await fleet.text();
-  if (fleet.ok) return { kind: 'known', reports: reportsOf(JSON.parse(text) as Listed) };
+  if (fleet.ok) return { reports: reportsOf(JSON.parse(text) as Listed) };
   const response = await ui.send(`clusters/${cluster}/verdict`);
-  const { verdict = 'unknown', ...listed } = (await response.json()) as Listed & { verdict?: string };
-  if (verdict !== 'unknown') return { kind: 'known', reports: reportsOf({ ...listed, cluster }) };
-  const reason = `${fleet.status} for the fleet, and ${response.status} without a verdict`;
+  const { verdict, ...listed } = (await response.json()) as Omit<Listed, 'verdict'> & { verdict?: Level | 'well' };
+  const message = `${fleet.status} for the fleet, and ${response.status} without a verdict`;
   // A status of 500 is a defect of the console, and no statement about the backups.
-  return { kind: [fleet.status, response.status].includes(500) ? 'failed' : 'unknown', reports: [], reason };
-}
-
-/** A failed test of `check` is reported under its own id, such as `etcd.quorum`, because all have the same problem id. */
-function reportsOf({ name, cluster = name, problems = [], clusters = [], findings = [] }: Listed): Report[] {
-  return [
-    ...problems
-      .filter(({ id }) => id !== 'check-fails')
-      .map(({ id, severity, message }) => ({ id, isCritical: severity === 'critical', cluster, message })),
-    ...findings
-      .filter(({ level }) => level === 'fail')
-      .map(({ id, why }) => ({ id, isCritical: true, cluster, message: why })),
-    ...clusters.flatMap(reportsOf),
-  ];
+  if ([fleet.status, response.status].includes(500)) return { reports: [], failure: message };
+  if (verdict === undefined || (verdict === 'unknown' && listed.outcomes === undefined)) {
+    return { reports: [{ id: 'verdict', level: 'blind', message }] };
+  }
+  return { reports: reportsOf({ ...listed, verdict: verdict === 'well' ? 'good' : verdict, cluster }) };
 }

@@ -3,17 +3,18 @@ import type { Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { expectHealthy } from '../../../observe/expect-healthy.ts';
 import { describeVerdict } from '../../oracle/oracle.ts';
-import { countAnswers, judgeReports, type Duty, type Truth } from '../../oracle/reports.ts';
 import { hasHeartbeat, listAlerts, SILENCE_MS, type Outcome } from '../run-round.ts';
 import { WAIT } from './host-stage.ts';
-import { MARGIN_MS } from './limits.ts';
+import { judgeAnswers, summarizeAnswers, type Duty } from './judge.ts';
+import { DEFAULT_LIMIT_MS, LAG_MS, MARGIN_MS, RENEWAL_MS } from './limits.ts';
 import type { Act, Fault, Stage } from './stage.ts';
 import { PAUSE_MS, Survey } from './survey.ts';
+import { mustBeCritical } from './truth.ts';
 
-/** Matches the problem of a large clock step. No act corrects the clock, so this problem is expected until the round ends. */
-const LARGE_STEP = /the clock is off by -?(?:[6-9]\d|\d{3}) s/;
 /** A fault lasts for minutes, so a slower pace is enough to meet the margin of its limits. */
 const FAULT_PAUSE_MS = 10_000;
+/** After a repair, the observers are asked until no warning may remain. */
+const CLEARING_MS = RENEWAL_MS + LAG_MS.webhook + 2 * PAUSE_MS.rest;
 
 export interface Layout<On extends Stage> {
   start: (owned: AsyncDisposableStack) => Promise<On>;
@@ -47,8 +48,8 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
     return stage.oracle.noteStatus(text);
   };
   await eventually(() => hasHeartbeat(stage, Date.now() - SILENCE_MS), WAIT);
-  const [findings, duties, ofFault]: [string[], Duty[], Truth[]] = [[], [], []];
-  const survey = owned.use(new Survey(stage.observers, () => [...stage.truths(), ...ofFault], note));
+  const [findings, duties]: [string[], Duty[]] = [[], []];
+  const survey = owned.use(new Survey(stage.observers, () => stage.moments(), note));
   try {
     await eventually(() => survey.isReady, WAIT);
     for (const name of names) {
@@ -56,67 +57,61 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
       if (fault === undefined) await delay(Math.max(0, stage.actsFromMs - Date.now()));
       note(`${name} begins`);
       await survey.during(name, fault === undefined ? PAUSE_MS.act : FAULT_PAUSE_MS, async () => {
-        if (fault === undefined) {
-          note(`${name}: ${(await layout.acts[name]!(stage, random)) ?? 'done'}`);
-          // What an act has set off, such as the start of a daemon, still belongs to it.
-          await delay(random.integer(15, 30) * 1_000);
-          return;
-        }
-        ofFault.push({ ids: fault.ids });
-        await fault.strike(stage);
-        duties.push(...dutiesOf(fault));
-        const timeoutMs = Math.max(...duties.map(({ limitMs }) => limitMs)) + WAIT.timeoutMs;
-        await eventually(() => survey.hasHeard(duties), { ...WAIT, timeoutMs });
+        if (fault !== undefined) return void duties.push(...(await playFault(fault, stage, survey)));
+        note(`${name}: ${(await layout.acts[name]!(stage, random)) ?? 'done'}`);
+        // What an act has set off, such as the start of a daemon, still belongs to it.
+        await delay(random.integer(15, 30) * 1_000);
       });
       await askStatus();
     }
-    if (duties.length === 0) {
-      await delay(watchMs);
+    const fault = layout.faults[names.at(-1)!];
+    if (fault?.repair !== undefined) {
+      note('the repair begins');
+      await fault.repair(stage);
+    }
+    if (fault === undefined || fault.repair !== undefined) {
+      await delay(fault === undefined ? watchMs : CLEARING_MS);
       await askStatus();
-      const isSkewed = transcript.some((line) => LARGE_STEP.test(line));
-      findings.push(...findPages(stage, isSkewed));
-      // After a clock was set back, `future-dates` is true until the clock has caught up, which may take longer than a round.
-      await expectHealthy({ ...stage.views(), justified: ['future-dates', ...(isSkewed ? ['clocks-differ'] : [])] });
+      // No act corrects a clock.
+      const justified = stage.moments().some(({ isClockWrong }) => isClockWrong)
+        ? ['future-dates', 'clocks-differ']
+        : [];
+      if (fault === undefined) await expectHealthy({ ...stage.views(), justified });
       if (!hasHeartbeat(stage, Date.now() - SILENCE_MS)) findings.push('the heartbeat has stopped');
     }
   } catch (error) {
     findings.push(`the round broke off: ${String(error)}`);
   }
-  const record = await survey.end();
-  const evidence = { ...record, truths: [...(stage.pastTruths ?? []), ...record.truths], duties };
+  const evidence = { ...(await survey.end()), duties };
   const end = hasHeartbeat(stage, Date.now() - SILENCE_MS) ? 'protected' : 'alarmed';
   const logs = await stage.end();
   const verdict = await stage.oracle.verdict();
-  findings.push(...judgeReports(evidence), ...verdict.findings);
+  findings.push(...judgeAnswers(evidence), ...verdict.findings);
   const sent = `sent: ${listAlerts(stage).join(', ') || 'nothing'}`;
   return {
     end: findings.length > 0 ? 'failed' : end,
-    summary: [`${describeVerdict(verdict)}; ${sent}`, ...countAnswers(evidence)].join('\n'),
+    summary: [`${describeVerdict(verdict)}; ${sent}`, ...summarizeAnswers(evidence)].join('\n'),
     findings,
     transcript: [...transcript, ...logs],
   };
 }
 
-function dutiesOf<On>({ ids, clusters, limitsMs, mayNotKnow = [] }: Fault<On>): Duty[] {
-  const faultMs = Date.now();
-  return Object.entries(limitsMs).flatMap(([observer, limitMs]) =>
-    clusters.map((cluster) => {
-      return {
-        observer,
-        cluster,
-        ids,
-        faultMs,
-        limitMs: limitMs + MARGIN_MS,
-        mayNotKnow: mayNotKnow.includes(observer),
-      };
-    }),
+/** Causes a fault, and waits until each observer has been asked after its warning and its page were due. */
+async function playFault<On>(fault: Fault<On>, stage: On, survey: Survey): Promise<Duty[]> {
+  const { clusters, warnsMs } = fault;
+  await fault.strike(stage);
+  const fromMs = Date.now();
+  if (fault.isRepairedByDaemon !== true) {
+    const isPageDue = (): boolean =>
+      clusters.every((cluster) => mustBeCritical(survey.truthOf(cluster), DEFAULT_LIMIT_MS).length > 0);
+    await eventually(isPageDue, { intervalMs: 2_000, timeoutMs: DEFAULT_LIMIT_MS + WAIT.timeoutMs });
+  }
+  // The oracle also looks at the moments just before an answer.
+  const dueMs = Math.max(Date.now() + 2_000, fromMs + Math.max(...Object.values(warnsMs)) + MARGIN_MS);
+  await delay(dueMs - Date.now());
+  await eventually(() => survey.hasHeard(clusters, dueMs), WAIT);
+  const untilMs = Date.now();
+  return Object.entries(warnsMs).flatMap(([observer, warnMs]) =>
+    clusters.map((cluster) => ({ observer, cluster, fromMs, untilMs, limitMs: warnMs + MARGIN_MS })),
   );
-}
-
-/** After harmless acts, not even a warning may be sent. A retired cluster was really down, so only the oracle's rules apply to it. */
-function findPages(stage: Stage, isSkewed: boolean): string[] {
-  const alerts = listAlerts(stage, (cluster) => cluster?.startsWith('old-') !== true).filter(
-    (alert) => !isSkewed || !alert.startsWith('clocks-differ'),
-  );
-  return alerts.length === 0 ? [] : [`harmless acts have paged somebody: ${alerts.join(', ')}`];
 }

@@ -2,9 +2,7 @@ import type { TempDir } from '@etcd-ops/test-kit';
 import { startCli, type RunningCli, type S3Bucket } from '../../../fixture/index.ts';
 import { metricsPortIn } from '../../../fixture/metrics-port.ts';
 import type { RunningPrometheus } from '../../../observe/prometheus.ts';
-import type { Truth } from '../../oracle/reports.ts';
-import { SERVICE_NAMES } from '../../world/service-process.ts';
-import { OWNERSHIP_MS } from './limits.ts';
+import type { Moment } from './truth.ts';
 
 /** The watchers use an account of their own, so that a fault of the store can strike only them. */
 export const WATCHER_KEY_ID = 'AKIDOFTHEWATCHERS';
@@ -22,13 +20,14 @@ interface ServicesOptions {
 
 /** The processes of a fleet. Each has a label: `watcher` is the first of its service, and `watcher-2` the second. */
 export class Services implements AsyncDisposable {
+  /** The store does not answer the watchers, so they capture nothing. */
+  isWatcherStalled = false;
   readonly #options: ServicesOptions;
   readonly #labels: string[] = [];
   /** The last process of each label that Prometheus scrapes. */
   readonly #wanted = new Map<string, RunningCli>();
   readonly #ready = new Set<RunningCli>();
   readonly #all: { label: string; command: RunningCli }[] = [];
-  #unownedUntilMs = 0;
 
   constructor(options: ServicesOptions) {
     this.#options = options;
@@ -61,7 +60,6 @@ export class Services implements AsyncDisposable {
   async stop(label: string, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const command = this.#wanted.get(label)!;
     this.#ready.delete(command);
-    if (serviceOf(label) === 'watcher' && signal === 'SIGKILL') this.#unownedUntilMs = Date.now() + OWNERSHIP_MS;
     await command.stop(signal);
   }
 
@@ -82,16 +80,13 @@ export class Services implements AsyncDisposable {
     return [...this.#wanted.values()];
   }
 
-  truths(): Truth[] {
+  state(): Pick<Moment, 'hasWriter' | 'hasSender' | 'isProcessDown'> {
     const served = [...this.#wanted].filter(([, one]) => this.#ready.has(one)).map(([label]) => serviceOf(label));
-    const missing = SERVICE_NAMES.filter((name) => !served.includes(name));
-    const isUnowned = missing.includes('watcher') || Date.now() < this.#unownedUntilMs;
-    return [
-      ...(missing.length > 0 ? [{ ids: ['service-missing'] }] : []),
-      ...(missing.includes('restorer') ? [{ ids: ['no-daemon'], machine: 'backup-machine' }] : []),
-      ...(isUnowned ? [{ ids: ['not-captured'] }] : []),
-      ...(missing.includes('watcher') ? [{ ids: ['no-daemon'], machine: 'workstation' }] : []),
-    ];
+    return {
+      hasWriter: !this.isWatcherStalled && served.includes('watcher') && served.includes('uploader'),
+      hasSender: served.includes('scheduler'),
+      isProcessDown: this.isWatcherStalled || served.length < this.#wanted.size,
+    };
   }
 
   logs(): string[] {

@@ -1,18 +1,9 @@
 import type { Random } from '@etcd-ops/core';
 import type { Webhook } from '../../../fixture/index.ts';
 import type { HealthViews } from '../../../observe/expect-healthy.ts';
-import type { Backlog } from '../../oracle/backlog.ts';
 import type { Oracle } from '../../oracle/oracle.ts';
-import type { Period, Truth } from '../../oracle/reports.ts';
-import { DELTA_PERIOD_MS } from '../host.ts';
-import { UNSTORED_MS } from './limits.ts';
 import type { Observer } from './observers.ts';
-
-/** The problems, failed tests of `check` and alerts that are true while no member of a cluster responds. */
-export const OF_OUTAGE = [
-  ...['etcd-unreachable', 'no-quorum', 'not-captured', 'backup-fails', 'EtcdOpsNoLeader'],
-  ...['etcd.endpoint', 'etcd.quorum', 'etcd.members'],
-];
+import type { Moment } from './truth.ts';
 
 /** An installation that a round plays on. */
 export interface Stage {
@@ -21,10 +12,8 @@ export interface Stage {
   observers: Observer[];
   /** Harmless acts wait until this time. */
   actsFromMs: number;
-  /** The problems that ended during the set-up, which an observer may still report within its lag. */
-  pastTruths?: readonly (Truth & Period)[];
-  /** Returns the problems that are true now, from what the drill has done and from the bucket. */
-  truths(): Truth[];
+  /** Returns the present state of each cluster. */
+  moments(): Moment[];
   /** Returns the views that must show healthy backups after harmless acts. */
   views(): HealthViews;
   /** Returns the English text of `status` for the cluster that the oracle follows. */
@@ -36,24 +25,15 @@ export interface Stage {
 /** A harmless act. It returns a description of what happened, if its name is not enough. */
 export type Act<On> = (stage: On, random: Random) => Promise<string | void>;
 
-/** A real fault, which lasts until the round ends. */
+/** A real fault. It lasts until every observer has been asked after its limits. */
 export interface Fault<On> {
   strike(stage: On): Promise<unknown>;
-  /** The problems, failed tests of `check` and alerts that report the fault. */
-  ids: readonly string[];
+  /** Ends the fault, after which every warning must clear. Without it, the round ends with the fault. */
+  repair?(stage: On): Promise<unknown>;
+  /** The daemon repairs the damage by itself, so the round does not wait for a page. */
+  isRepairedByDaemon?: boolean;
   /** The clusters for which the fault must be reported. */
   clusters: readonly string[];
-  /** The limit of each observer that can see the fault. */
-  limitsMs: Readonly<Record<string, number>>;
-  /** The observers whose source the fault takes away. */
-  mayNotKnow?: readonly string[];
-}
-
-export function truthsOf({ cluster, hasFull, ageMs }: Backlog): Truth[] {
-  // etcd-ops counts from the last stored change, which is a little older than the first change that is missing.
-  const isOverdue = ageMs > UNSTORED_MS - 3 * DELTA_PERIOD_MS;
-  return [
-    ...(hasFull ? [] : [{ ids: ['no-backup'], cluster }]),
-    ...(isOverdue ? [{ ids: ['not-stored'], cluster }] : []),
-  ];
+  /** How soon each observer must warn, if that is before the page. These are the times of version 0.11. */
+  warnsMs: Readonly<Record<string, number>>;
 }

@@ -1,17 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Answer, Duty, Evidence, Period, Reading, Truth } from '../../oracle/reports.ts';
+import { describeReports, isAbout, MOMENT_PERIOD_MS } from './judge.ts';
+import type { Answer, Evidence, Period, Reading } from './judge.ts';
 import type { Observer } from './observers.ts';
+import { deriveTruths, type Moment, type Truth } from './truth.ts';
 
-const TRUTH_PERIOD_MS = 250;
 /** The pause between two questions to one observer. Each command takes CPU time from the services, so the pace drops between the acts. */
 export const PAUSE_MS = { act: 3_000, rest: 20_000 };
 const ANSWER_MS_MAX = 180_000;
 
-/** Keeps asking all observers, and records their answers together with the problems that were true at the time. */
+/** Keeps asking all observers, and records their answers together with the truth. */
 export class Survey implements AsyncDisposable {
   readonly #observers: readonly Observer[];
   readonly #answers: Answer[] = [];
-  readonly #truths: (Truth & Period)[] = [];
+  readonly #moments: Moment[] = [];
   readonly #acts: (Period & { name: string })[] = [];
   readonly #loops: Promise<void>[];
   readonly #note: (text: string) => void;
@@ -20,10 +21,10 @@ export class Survey implements AsyncDisposable {
   #isOver = false;
 
   /** @param note Gets each answer that differs from the previous answer to the same question. */
-  constructor(observers: readonly Observer[], truths: () => readonly Truth[], note: (text: string) => void) {
+  constructor(observers: readonly Observer[], moments: () => readonly Moment[], note: (text: string) => void) {
     this.#note = note;
     this.#observers = observers;
-    this.#loops = [this.#followTruths(truths), ...observers.map((observer) => this.#keepAsking(observer))];
+    this.#loops = [this.#followTruth(moments), ...observers.map((observer) => this.#keepAsking(observer))];
   }
 
   /** Runs an act, during which every observer must answer. */
@@ -39,27 +40,27 @@ export class Survey implements AsyncDisposable {
     }
   }
 
-  /** Whether every observer has known the state once. Prometheus knows nothing before its first scrape, and a fault may prevent that. */
+  /** Whether every observer has answered once. Prometheus knows nothing before its first scrape, and a fault may prevent that. */
   get isReady(): boolean {
+    return this.#observers.every(({ name }) => this.#answers.some(({ observer }) => observer === name));
+  }
+
+  /** Returns whether each observer has answered a question about each cluster that was asked after a time. */
+  hasHeard(clusters: readonly string[], sinceMs: number): boolean {
+    const answers = this.#answers.filter(({ fromMs }) => fromMs >= sinceMs);
     return this.#observers.every(({ name }) =>
-      this.#answers.some(({ observer, kind }) => observer === name && kind === 'known'),
+      clusters.every((cluster) => answers.some((one) => one.observer === name && isAbout(one, cluster))),
     );
   }
 
-  /** Returns whether each observer has answered a question about the duty's cluster that was asked after the limit. */
-  hasHeard(duties: readonly Duty[]): boolean {
-    return duties.every(({ observer, cluster, faultMs, limitMs }) =>
-      this.#answers.some(
-        (one) => one.observer === observer && (one.cluster ?? cluster) === cluster && one.fromMs >= faultMs + limitMs,
-      ),
-    );
+  truthOf(cluster: string): Truth {
+    return deriveTruths(this.#moments.filter((moment) => moment.cluster === cluster)).at(-1)!;
   }
 
   /** Waits for the questions that are under way, and returns the record. */
   async end(): Promise<Omit<Evidence, 'duties'>> {
     await this[Symbol.asyncDispose]();
-    const lagsMs = Object.fromEntries(this.#observers.map(({ name, lagMs }) => [name, lagMs]));
-    return { lagsMs, answers: this.#answers, truths: this.#truths, acts: this.#acts };
+    return { observers: this.#observers, answers: this.#answers, moments: this.#moments, acts: this.#acts };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -67,19 +68,8 @@ export class Survey implements AsyncDisposable {
     await Promise.all(this.#loops);
   }
 
-  async #followTruths(read: () => readonly Truth[]): Promise<void> {
-    let open = new Map<string, Truth & Period>();
-    for (let lastMs = Date.now(); !this.#isOver; await delay(TRUTH_PERIOD_MS)) {
-      const now = new Map(read().map((truth) => [JSON.stringify(truth), truth]));
-      for (const [key, period] of open) if (!now.has(key)) period.untilMs = Date.now();
-      // A new problem began at some time after the previous look.
-      const begin = (truth: Truth) => {
-        this.#truths.push({ ...truth, fromMs: lastMs, untilMs: Infinity });
-        return this.#truths.at(-1)!;
-      };
-      open = new Map([...now].map(([key, truth]) => [key, open.get(key) ?? begin(truth)]));
-      lastMs = Date.now();
-    }
+  async #followTruth(read: () => readonly Moment[]): Promise<void> {
+    for (; !this.#isOver; await delay(MOMENT_PERIOD_MS)) this.#moments.push(...read());
   }
 
   async #keepAsking(observer: Observer): Promise<void> {
@@ -92,23 +82,21 @@ export class Survey implements AsyncDisposable {
       // On a busy machine, a probe rests for as long as it has run, unless an act begins.
       const acts = this.#acts.length;
       const isResting = (): boolean => Date.now() - untilMs < Math.max(this.#pauseMs, untilMs - fromMs);
-      while (!this.#isOver && acts === this.#acts.length && isResting()) await delay(TRUTH_PERIOD_MS);
+      while (!this.#isOver && acts === this.#acts.length && isResting()) await delay(MOMENT_PERIOD_MS);
     }
   }
 
   #record(answer: Answer): void {
     this.#answers.push(answer);
-    const { observer, machine, cluster, fromMs, untilMs, reason, reports } = answer;
+    const { observer, machine, cluster, fromMs, untilMs, reports } = answer;
     const question = [observer, machine, cluster].filter(Boolean).join(', ');
-    const names = reports.map((one) => `${one.isCritical ? 'CRITICAL ' : ''}${one.id} ${one.cluster ?? ''}`.trim());
-    const said = reason ?? ([...new Set(names)].join(', ') || 'no problem');
-    const message = reports.find(({ isCritical }) => isCritical)?.message ?? '';
-    const line = `${question} (${untilMs - fromMs} ms): ${said}  ${message}`;
-    if (this.#lastSaid.get(question) !== said) this.#note(line);
+    const said = answer.failure ?? describeReports(reports);
+    const message = reports.find((report) => report.message !== undefined)?.message ?? '';
+    if (this.#lastSaid.get(question) !== said) this.#note(`${question} (${untilMs - fromMs} ms): ${said}  ${message}`);
     this.#lastSaid.set(question, said);
   }
 }
 
 function failure(error: unknown): Reading {
-  return { kind: 'failed', reports: [], reason: String(error) };
+  return { reports: [], failure: String(error) };
 }
