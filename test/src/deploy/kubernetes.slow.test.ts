@@ -18,6 +18,7 @@ interface Container {
   securityContext?: unknown;
   readinessProbe?: unknown;
   livenessProbe?: unknown;
+  startupProbe?: unknown;
   volumeMounts?: { name: string; mountPath: string }[];
 }
 interface PodSpec {
@@ -108,6 +109,15 @@ test('all six services exist, each with its own NATS user and no other', () => {
     for (const user of users) expect(ROLES.map((role) => role.name)).toContain(user);
     expect(spec.containers[0]).toMatchObject({ args: ['service', name], readinessProbe: {}, livenessProbe: {} });
   }
+});
+
+test('only /livez can restart a container, because a restart fixes neither etcd nor the backups', () => {
+  const containers = pods.flatMap(({ spec }) => spec.containers);
+  const probes = containers.flatMap(({ startupProbe, livenessProbe }) =>
+    [startupProbe ?? [], livenessProbe ?? []].flat(),
+  );
+  expect(probes).not.toEqual([]);
+  for (const probe of probes) expect(probe).toMatchObject({ httpGet: { path: '/livez' } });
 });
 
 test.for(pods.map(({ file, spec }) => [file, spec] as const))(

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { isWell, judgeCluster } from '@etcd-ops/health';
+import { judgeCluster } from '@etcd-ops/health';
 import { askFleetPage } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
@@ -46,8 +46,8 @@ test(
         const {
           clusters: [report],
         } = await askFleetPage(daemon.tasks.bus, { after: undefined, confirm: true });
-        const { invariants, problems } = judgeCluster({ report }, { nowMs: Date.now() });
-        expect(isWell(invariants), JSON.stringify([invariants, problems])).toBe(true);
+        const { invariants, problems, isProtected } = judgeCluster({ report }, { nowMs: Date.now() });
+        expect(isProtected && invariants.records === 'yes', JSON.stringify([invariants, problems])).toBe(true);
         return problems;
       }, WAIT);
     await store.put(RECORD, encodeClusterRecord({ ...(await record()), hostSecrets: 'c2VhbGVk' }));
