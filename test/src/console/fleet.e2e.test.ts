@@ -296,10 +296,10 @@ describe('the console beside a daemon', skipFor(reason), () => {
         command: ['etcd-ops', 'status'],
         manual: '',
       }));
-      await route.fulfill({ json: { ...state, cluster: { ...state.cluster, problems } } });
+      await route.fulfill({ json: { ...state, verdict: 'warning', cluster: { ...state.cluster, problems } } });
     });
     await page.getByRole('link', { name: 'shop', exact: true }).click();
-    await page.getByRole('heading', { level: 1, name: 'Backed up, with 2 warnings' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'This cluster has 2 warnings' }).waitFor();
     expect((await page.getByRole('list', { name: 'Problems' }).boundingBox())!.height).toBeLessThan(100);
     await page.getByRole('button', { name: /The second/ }).click();
     ids = ['first', ...ids];
@@ -330,11 +330,12 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
   test('the filter for unknown states lists the clusters that are not known to be healthy', async () => {
     const fleet = await ui.ask<Fleet>('fleet');
-    const invariants = { chain: 'yes', history: 'yes', etcd: 'yes' };
-    const well = { name: 'well', labels: {}, problems: [], state: 'fine', urgency: 'fine', invariants };
+    const outcomes = { current: 'good', restorable: 'good', etcd: 'good', intact: 'good' };
+    const well = { name: 'well', labels: {}, problems: [], state: 'fine', verdict: 'good', outcomes };
+    const unknown = { ...well, verdict: 'unknown', isUnconfirmed: true };
     const clusters = [
-      { ...well, name: 'backups-unchecked', isUnconfirmed: true, invariants: { ...invariants, chain: 'unknown' } },
-      { ...well, name: 'etcd-unchecked', invariants: { ...invariants, etcd: 'unknown' } },
+      { ...unknown, name: 'backups-unchecked', outcomes: { ...outcomes, restorable: 'unknown' } },
+      { ...unknown, name: 'etcd-unchecked', outcomes: { ...outcomes, etcd: 'unknown' } },
       well,
     ];
     const page = await open({ viewport: { width: 390, height: 800 } });

@@ -30,7 +30,7 @@ test(
     await using browser = await openBrowser();
     const fragment = '#/timeline?cluster=shop';
     const page = await daemon.open(browser, fragment, { viewport: { width: 1440, height: 900 } });
-    await page.getByRole('heading', { name: /^All is well|^Backed up/ }).waitFor(WAIT_PAGE);
+    await page.getByRole('heading', { name: /^All is well|^This cluster has/ }).waitFor(WAIT_PAGE);
     expect(await page.getByText(/backup host/).count()).toBe(0);
 
     await toStore.close();

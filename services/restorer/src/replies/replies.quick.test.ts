@@ -184,7 +184,7 @@ describe('replies to a person', skipFor(missingServers()), () => {
     ]);
     expect(Object.keys(whole)).toEqual(['verdict', 'hint', 'services', 'clusters']);
     expect(short).toEqual({
-      verdict: expect.objectContaining({ state: 'critical' }),
+      verdict: expect.objectContaining({ state: 'warning' }),
       lines: [expect.stringMatching(/^edge-11: /), expect.stringMatching(/^edge-12: /)],
       hint: expect.stringContaining('etcdops.job'),
       next: 'edge-12',
