@@ -544,7 +544,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: There are four conditions. Accepted means that this spec is in effect. Ready means that the backups are up to date. Proven means that the last test restore succeeded. Healthy means that neither etcd nor its backups have a problem.
+                  description: There are four conditions. Accepted means that this spec is in effect. Ready means that the backups are up to date. Proven means that the last test restore succeeded. Healthy means that the verdict on etcd and its backups is good.
                   type: array
                   items:
                     type: object

@@ -252,7 +252,7 @@ const statusSchema = z.object({
   conditions: conditionsSchema
     .optional()
     .describe(
-      'There are four conditions. Accepted means that this spec is in effect. Ready means that the backups are up to date. Proven means that the last test restore succeeded. Healthy means that neither etcd nor its backups have a problem.',
+      'There are four conditions. Accepted means that this spec is in effect. Ready means that the backups are up to date. Proven means that the last test restore succeeded. Healthy means that the verdict on etcd and its backups is good.',
     ),
 });
 
