@@ -1466,6 +1466,12 @@ importers:
       '@apidevtools/swagger-parser':
         specifier: 'catalog:'
         version: 13.1.0(openapi-types@12.1.3)
+      '@etcd-ops/alerting':
+        specifier: workspace:*
+        version: link:../packages/alerting
+      '@etcd-ops/console':
+        specifier: workspace:*
+        version: link:../packages/console
       '@etcd-ops/docs':
         specifier: workspace:*
         version: link:../tools/docs
@@ -1475,6 +1481,9 @@ importers:
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../packages/local-servers
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../packages/texts
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1

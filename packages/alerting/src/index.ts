@@ -21,6 +21,7 @@ export { readAddress, readUrlWarnings, readWebhook } from './notify/webhook.ts';
 export type { CommandContext } from './notify/wording.ts';
 export { NotificationLog } from './problems/notification-log.ts';
 export { blindSurvey, noDaemonSurvey, surveyServices, withFacts, type Survey } from './problems/survey.ts';
+export { SurveyJudge } from './problems/observation.ts';
 export { ProblemMonitor } from './problems/problem-monitor.ts';
 export { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
 export { repositoryLog } from './problems/repository-log.ts';

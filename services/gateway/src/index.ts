@@ -13,6 +13,8 @@ export { userNameSchema, type User, type Users } from './access/users.ts';
 export { EitherUsers } from './access/either-users.ts';
 export { type NatsReach } from './fleet/nats-command.ts';
 export { type NearbyClusters } from './fleet/nearby-clusters.ts';
+export { describeDetails } from './fleet/describe-cluster.ts';
+export { describeClusters, describeInstallation } from './fleet/describe-fleet.ts';
 export { FleetLines } from './fleet/fleet-lines.ts';
 export { type FleetConnection } from './http/fleet-routes.ts';
 export { type ReadVerdict } from './http/verdict-routes.ts';

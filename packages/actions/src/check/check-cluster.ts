@@ -171,16 +171,25 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
     ...(await checkCopies(request, storeReading)),
     ...(request.moreFindings ?? []),
   ];
-  const whole = judgeFleet([...fleetProblems, ...probeProblems(findings, health.problems)], [health], options);
   return {
     findings,
-    verdict: whole.verdict,
-    outcomes: health.outcomes,
-    problems: mostUrgentFirst([...health.problems, ...whole.problems]),
+    ...verdictOfCheck(health, fleetProblems, findings, options),
     invariants: health.invariants,
     unconfigured: unconfigured(facts),
     lacksKey: request.identities === undefined && !(backups instanceof EtcdOpsError) && backups.sealed !== undefined,
   };
+}
+
+/** Combines the health of the cluster with the problems of its services and of the tests that have failed. */
+export function verdictOfCheck(
+  health: Health,
+  fleetProblems: readonly HealthProblem[],
+  findings: readonly CheckFinding[],
+  options: { nowMs: number },
+): Pick<Health, 'verdict' | 'outcomes' | 'problems'> {
+  const whole = judgeFleet([...fleetProblems, ...probeProblems(findings, health.problems)], [health], options);
+  const problems = mostUrgentFirst([...health.problems, ...whole.problems]);
+  return { verdict: whole.verdict, outcomes: health.outcomes, problems };
 }
 
 interface StoreReading {
