@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { pidNamespaceId, processStart, type Inventory, type WriterEntry, type WriterRecord } from '@etcd-ops/core';
+import { pidNamespaceId, processStart, type WriterEntry, type WriterRecord } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { isUnattended, judgeAbsence, judgeLease, type AbsentServices, type Lease } from './absent-daemon.ts';
 import { describeProblem } from './describe-problem.ts';
@@ -19,9 +19,8 @@ function standby(host: string, { ageS = 60, canCapture = true } = {}) {
   return { version: 1, kind: 'standby', host, member: 'a1', ttlMs: 600_000, canCapture, modifiedAtMs } as const;
 }
 
-function leaseOf(writers: WriterEntry[], standbys: ReturnType<typeof standby>[] = [], deltas = [{}]): Lease {
-  const inventory = { timelines: [{ deltas }] } as unknown as Inventory;
-  return judgeLease({ inventory, writers, standbys }, NOW_MS);
+function leaseOf(writers: WriterEntry[], standbys: ReturnType<typeof standby>[] = []): Lease {
+  return judgeLease({ writers, standbys }, NOW_MS);
 }
 
 const STOPPED = { state: 'ended', graceMs: 120_000 } as const;
@@ -37,11 +36,11 @@ const LEASES = {
 const failure = { code: 'BUS_UNREACHABLE', message: 'no access' };
 const { pid } = process;
 
-/** The columns are the leases above. `ok` is no problem and exit code 0, and `-` is no problem with a failure. */
+/** The columns are the leases above. `ok` is no problem. */
 const MATRIX: [AbsentServices, string][] = [
-  [{ state: 'none' }, 'ok ok daemon-changing no-daemon no-daemon -'],
-  [{ state: 'standby' }, 'ok ok daemon-changing daemon-changing no-daemon -'],
-  [{ state: 'exited' }, '- - daemon-changing no-daemon no-daemon no-daemon'],
+  [{ state: 'none' }, 'ok ok daemon-changing no-daemon no-daemon ok'],
+  [{ state: 'standby' }, 'ok ok daemon-changing daemon-changing no-daemon ok'],
+  [{ state: 'exited' }, 'ok ok daemon-changing no-daemon no-daemon no-daemon'],
   [{ state: 'changing', pid }, 'ok daemon-changing daemon-changing daemon-changing no-daemon daemon-changing'],
   [{ state: 'silent', pid }, 'standby-down no-daemon no-daemon no-daemon no-daemon no-daemon'],
   [{ state: 'forbidden', failure }, 'ok ok daemon-changing no-daemon no-daemon services-unknown'],
@@ -55,8 +54,8 @@ const MATRIX: [AbsentServices, string][] = [
 
 test.each(MATRIX)('the problems beside %o', (services, expected) => {
   const judged = Object.values(LEASES).map((lease) => {
-    const { problems, isNormal } = judgeAbsence(services, [lease]);
-    return problems.map(({ id }) => id).join('+') || (isNormal ? 'ok' : '-');
+    const { problems } = judgeAbsence(services, [lease]);
+    return problems.map(({ id }) => id).join('+') || 'ok';
   });
   expect(judged.join(' ')).toBe(expected);
 });
@@ -66,7 +65,6 @@ test.each([
   ['the standby has expired', leaseOf([writer(10, STOPPED)], [standby('cp2', { ageS: 601 })])],
   ['the standby cannot capture', leaseOf([writer(10, STOPPED)], [standby('cp2', { canCapture: false })])],
   ['the cluster was removed', leaseOf([writer(10, { ...STOPPED, isRemoved: true })], [standby('cp2')])],
-  ['a refused daemon has only put its record back', leaseOf([writer(10, { state: 'ended' })], [standby('cp2')])],
 ])('a stop is no handover if %s', (_, lease) => {
   expect(judgeAbsence({ state: 'none' }, [lease]).problems).toMatchObject([{ id: 'no-daemon' }]);
   expect(isUnattended(lease)).toBe(true);
@@ -96,31 +94,36 @@ test.each([
   [LEASES.expired, /^The daemon on cp1 has not renewed its lease/],
   [leaseOf([writer(10, { silentMs: 181_000 })]), /^The daemon on cp1 cannot reach etcd/],
 ])('a workstation names the host of the daemon that has failed', (lease, message) => {
-  const { problems, isNormal } = judgeAbsence({ state: 'none' }, [lease]);
+  const { problems } = judgeAbsence({ state: 'none' }, [lease]);
   const described = problems.map((problem) => describeProblem(problem, { language: 'en' }));
-  expect(described).toMatchObject([{ severity: 'critical', message: expect.stringMatching(message) }]);
-  expect(isNormal).toBe(false);
+  expect(described).toMatchObject([{ message: expect.stringMatching(message) }]);
 });
 
 test('of several repositories, only the one whose lease has expired lacks a daemon', () => {
   expect(judgeAbsence({ state: 'none' }, [LEASES.other, LEASES.unknown, LEASES.expired])).toMatchObject({
     problems: [],
     ofClusters: [[], [], [{ id: 'no-daemon' }]],
-    isNormal: false,
   });
-  expect(judgeAbsence({ state: 'none' }, [LEASES.other, LEASES.unknown]).isNormal).toBe(false);
 });
 
-test('a repository with one-off backups needs a daemon only if the caller expects one', () => {
-  const leases = [leaseOf([writer(900, { state: 'ended' })], [], [])];
-  expect(judgeAbsence({ state: 'none' }, leases).problems).toMatchObject([{ id: 'no-daemon' }]);
-  expect(judgeAbsence({ state: 'none' }, leases, { acceptsUnused: true }).problems).toEqual([]);
+const ONE_OFF = { ...STOPPED, isOneOff: true } as const;
+
+test.each([
+  ['one-off backups with deltas', [writer(900, ONE_OFF)], 'unused'],
+  ['one-off backups without deltas', [writer(900, { state: 'ended' })], 'unused'],
+  ['one-off backups after the clean stop of a daemon', [writer(900, STOPPED), writer(90, ONE_OFF)], 'unused'],
+  ['a one-off backup after the crash of a daemon', [writer(900), writer(90, ONE_OFF)], 'expired'],
+  ['a daemon that stopped after a one-off backup', [writer(900, ONE_OFF), writer(90, STOPPED)], 'ended'],
+  ['a suspended cluster', [writer(10, { isRemoved: true, isSuspended: true })], 'suspended'],
+])('the lease of %s', (_, writers, state) => expect(leaseOf(writers).state).toBe(state));
+
+test('a repository with one-off backups needs a daemon only on a host that has one', () => {
+  const leases = [leaseOf([writer(900, ONE_OFF)])];
+  expect(judgeAbsence({ state: 'none' }, leases).problems).toEqual([]);
+  expect(judgeAbsence({ state: 'exited' }, leases).problems).toMatchObject([{ id: 'no-daemon' }]);
 });
 
-test('a cluster that has been idle since its first backup has no deltas, but its daemon may be changing', () => {
-  const successorsOf = (lease: Lease) => (lease.state === 'released' ? lease.successors : lease.state);
-  expect(successorsOf(leaseOf([writer(1, { state: 'claims' })], [], []))).toEqual(['cp1']);
-  expect(successorsOf(leaseOf([writer(10, STOPPED)], [standby('cp2')], []))).toEqual(['cp2']);
-  expect(successorsOf(leaseOf([writer(10, STOPPED)], [], []))).toBe('unused');
-  expect(successorsOf(leaseOf([writer(61, STOPPED)], [standby('cp2')], []))).toBe('unused');
+test('the advice for a missing daemon names the command that rebuilds lost hosts', () => {
+  const [problem] = judgeAbsence({ state: 'none' }, [LEASES.expired]).problems;
+  expect(describeProblem(problem!, { language: 'en' }).advice).toContain('`etcd-ops recover quorum`');
 });

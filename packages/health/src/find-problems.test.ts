@@ -1,17 +1,16 @@
-import { writeFile } from 'node:fs/promises';
 import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import type { BackupFacts } from './backups/backup-facts.ts';
 import { clusterState } from './report/cluster-state.ts';
-import { isAnswerOfChange } from './absent-daemon.ts';
+import type { HealthFacts } from './health-facts.ts';
 import { describeProblem } from './describe-problem.ts';
-import { judgeHealth } from './judge-health.ts';
+import { judgeCluster } from './judge-cluster.ts';
 import { restorableMs } from './report/judge-report.ts';
 import { withProblemTimes } from './members/judge-members.ts';
 import { withoutKnownAlarms } from './backups/repository-reading.ts';
 
+const problemsOf = (facts: HealthFacts) => judgeCluster(facts, { nowMs: NOW }).problems;
 const NOW = Date.parse('2026-12-20T03:12:00Z');
 const ago = (seconds: number): string => new Date(NOW - seconds * 1_000).toISOString();
 
@@ -54,6 +53,7 @@ const onlyFulls = (seconds: number) => ({
   durable: undefined,
   last: { full: { at: ago(seconds), ok: true } },
   schedules: { ...FINE.schedules, deltaPeriodMs: 0 },
+  repository: { at: ago(1), restorable: { timeline: 1, revision: 500, at: ago(seconds) }, problems: [] },
 });
 const failure = (of: string, seconds: number) => ({ of, at: ago(seconds), code: 'STORE_DENIED', message: 'no' });
 
@@ -158,13 +158,15 @@ describe('the state of a cluster', () => {
   ])('%s', ([, change, expected]) => {
     const line = Object.fromEntries(Object.entries({ ...FINE, ...change }).filter(([, value]) => value !== undefined));
     const report = line as ClusterReport;
-    expect(clusterState(judgeHealth({ report }, { nowMs: NOW }), report, NOW)).toMatchObject(expected);
+    expect(clusterState(problemsOf({ report }), report, NOW)).toMatchObject(expected);
   });
 
   test('a quiet cluster is restorable to the last poll of etcd, one with waiting changes to the last delta', () => {
     expect(restorableMs(FINE)).toBe(NOW - 3_000);
-    // Without a capture, the last poll of the members counts.
-    expect(restorableMs({ ...FINE, capture: capture({ watching: false }) })).toBe(NOW - 20_000);
+    // Without a capture, the last time at which etcd reported the stored revision counts.
+    const paused = (revision: number) => capture({ watching: false, seen: { revision, at: ago(20) } });
+    expect(restorableMs({ ...FINE, capture: paused(500) })).toBe(NOW - 20_000);
+    expect(restorableMs({ ...FINE, capture: paused(501) })).toBe(NOW - 3_600_000);
     expect(restorableMs({ ...FINE, capture: capture({ headRevision: 501 }) })).toBe(NOW - 3_600_000);
   });
 
@@ -178,14 +180,14 @@ describe('the state of a cluster', () => {
   test('the first write after a quiet day is not late, until it has waited for the store itself', () => {
     const idle = { revision: 500, until: ago(8) };
     const report = { ...FINE, capture: capture({ revision: 501, headRevision: 501, idle }) };
-    expect(judgeHealth({ report }, { nowMs: NOW })).toEqual([]);
+    expect(problemsOf({ report })).toEqual([]);
     const waiting = { ...report, capture: { ...report.capture, idle: { revision: 500, until: ago(600) } } };
-    expect(judgeHealth({ report: waiting }, { nowMs: NOW })).toMatchObject([{ id: 'not-stored', since: ago(600) }]);
+    expect(problemsOf({ report: waiting })).toMatchObject([{ id: 'not-stored', since: ago(600) }]);
   });
 });
 
 describe('the problems of a cluster', () => {
-  const idsOf = (report: ClusterReport): string[] => judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id);
+  const idsOf = (report: ClusterReport): string[] => problemsOf({ report }).map(({ id }) => id);
   const oneDown = [member('a'), member('b'), member('c', false)];
 
   test('none hides another, and the most urgent comes first', () => {
@@ -198,7 +200,7 @@ describe('the problems of a cluster', () => {
       failures: [failure('gc', 60), failure('full', 5)],
     };
     expect(idsOf(report).join(' ')).toBe(
-      'refuses-writes deletion more-deletions backup-fails member-down task-fails proof-failed',
+      'refuses-writes deletion more-deletions proof-failed member-down backup-fails task-fails',
     );
   });
 
@@ -212,12 +214,8 @@ describe('the problems of a cluster', () => {
     expect(idsOf(report)).toEqual(['no-quorum']);
     expect(idsOf({ ...report, failures: [...report.failures, failure('delta', 5)] })).toEqual([
       'no-quorum',
-      'not-stored',
+      'backup-fails',
     ]);
-  });
-
-  test('a silent watcher does not hide that nothing is stored', () => {
-    expect(idsOf({ ...FINE, capture: capture({ at: ago(360) }) })).toEqual(['not-stored', 'no-answer']);
   });
 
   test('an unknown quorum does not hide that no member answers', () => {
@@ -270,10 +268,20 @@ describe('the problems of a cluster', () => {
     ['a certificate ends in 31 days', validFor(31), []],
   ])('%s', ([, fields, expected]) => expect(idsOf({ ...FINE, ...fields })).toEqual(expected));
 
+  test('an outage keeps its beginning when its kind changes', () => {
+    const lost = etcd({ members: [member('a'), member('b', false), member('c', false)] });
+    expect(withProblemTimes(lost, etcd({ silentSince: ago(90) })).problemsSince).toEqual({ 'no-quorum': ago(90) });
+    const unknown = withProblemTimes(seenThroughOne({ quorum: 'unknown' }), {
+      ...lost,
+      problemsSince: { 'no-quorum': ago(70) },
+    });
+    expect(unknown.problemsSince).toEqual({ 'quorum-unknown': ago(70) });
+  });
+
   test('a problem of the members is as old as its first observation', () => {
     const first = withProblemTimes(etcd({ at: ago(300), members: oneDown }), undefined);
     const second = withProblemTimes(etcd({ members: oneDown, alarms: [{ kind: 'NOSPACE' }] }), first);
-    expect(judgeHealth({ report: { ...FINE, capture: capture({ etcd: second }) } }, { nowMs: NOW })).toMatchObject([
+    expect(problemsOf({ report: { ...FINE, capture: capture({ etcd: second }) } })).toMatchObject([
       { id: 'refuses-writes', since: ago(20) },
       { id: 'member-down', since: ago(300) },
     ]);
@@ -295,7 +303,7 @@ describe('what a restorer has read in the repository', () => {
     ['does not miss a full that came later', 900, ['no-backup'], {}, [], 'fine'],
   ])('%s', ([, seconds, ids, fields, expected, state]) => {
     const report = { ...FINE, ...fields, repository: { at: ago(seconds), problems: ids.map(found) } };
-    const problems = judgeHealth({ report }, { nowMs: NOW });
+    const problems = problemsOf({ report });
     expect([problems.map(({ id }) => id), clusterState(problems, report, NOW).state]).toEqual([expected, state]);
   });
 });
@@ -305,7 +313,7 @@ test('the alarm of the daemon before a takeover stays open by its pin', () => {
   const problems = [pinned('inherited', 900), pinned('undone', 900), pinned('being-raised', 1)];
   const line = { ...FINE, watchedSince: ago(60), repository: { at: ago(0), problems } };
   const report = withoutKnownAlarms(line, [{ pin: 'undone' } as DeletionAlarm]);
-  expect(judgeHealth({ report }, { nowMs: NOW })).toEqual([problems[0]]);
+  expect(problemsOf({ report })).toEqual([{ ...problems[0], severity: 'critical' }]);
 });
 
 test.for([
@@ -318,30 +326,13 @@ test.for([
   const newestFull = { key: 'full', revision: 1, bytes: 1, timeMs: NOW, clusterId: '1' };
   const alarmPins = pins.map((pin) => ({ id: '7', at: alarm.at, pin, pinnedUntil: ago(-60) }));
   const backups = { gaps: [], damaged: [], lost: [], future: [], refusedDeletions: 0, newestFull, alarmPins };
-  expect(judgeHealth({ report, backups }, { nowMs: NOW }).filter(({ id }) => id === 'deletion')).toHaveLength(count);
+  expect(problemsOf({ report, backups }).filter(({ id }) => id === 'deletion')).toHaveLength(count);
 });
 
 test('a command that cannot read the store still shows what the services found there', () => {
   const report = { ...FINE, repository: { at: ago(0), problems: [{ id: 'gap', facts: {} }] } };
   const backups = new EtcdOpsError('STORE_DENIED', { message: 'no' });
-  expect(judgeHealth({ report, backups }, { nowMs: NOW }).map(({ id }) => id)).toEqual(['store-unreadable', 'gap']);
-});
-
-describe('a starting capture of a cluster whose last write is an hour old', () => {
-  const opening = { at: ago(1), watching: false, waitsFor: 'starting' };
-  test.for<[string, { [Field in keyof ClusterReport]?: ClusterReport[Field] | undefined }, string[]]>([
-    ['has not reported yet', { startedAt: ago(1), capture: undefined }, []],
-    ['is between two watchers', { startedAt: ago(1), capture: undefined, watcher: undefined }, []],
-    ['is still opening', { startedAt: ago(209), capture: opening }, []],
-    ['has captured a first write', { startedAt: ago(20), capture: capture({ revision: 501, headRevision: 501 }) }, []],
-    ['hangs', { startedAt: ago(211), capture: opening }, ['not-stored']],
-    ['never finds a watcher', { startedAt: ago(211), capture: undefined, watcher: undefined }, ['not-stored']],
-    ['has a failed upload', { startedAt: ago(1), capture: opening, failures: [failure('delta', 5)] }, ['not-stored']],
-    ['does not say when it started', { capture: opening }, ['not-stored']],
-  ])('%s', ([, fields, ids]) => {
-    const report = { ...FINE, ...fields } as ClusterReport;
-    expect(judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id)).toEqual(ids);
-  });
+  expect(problemsOf({ report, backups }).map(({ id }) => id)).toEqual(['store-unreadable', 'gap']);
 });
 
 describe('an etcd that does not respond', () => {
@@ -354,7 +345,7 @@ describe('an etcd that does not respond', () => {
   const { cluster, schedules, durable } = FINE;
   const added = { cluster, schedules, last: {}, capture: { at: ago(1), watching: false }, failures: [refused] };
   const described = (report: ClusterReport) =>
-    judgeHealth({ report }, { nowMs: NOW }).map((problem) => describeProblem(problem, { language: 'en' }));
+    problemsOf({ report }).map((problem) => describeProblem(problem, { language: 'en' }));
 
   test.for<[string, Partial<ClusterReport>, string]>([
     ['was never reached', {}, 'check'],
@@ -381,16 +372,6 @@ describe('an etcd that does not respond', () => {
   });
 });
 
-test('a daemon that is starting or stopping needs no watcher, but its failures count', () => {
-  const idsOf = (report: ClusterReport, isChanging: boolean) =>
-    judgeHealth({ report, isChanging }, { nowMs: NOW }).map(({ id }) => id);
-  const { watcher: _, capture: __, ...unwatched } = FINE;
-  expect(idsOf(unwatched, false)).toEqual(['not-captured']);
-  expect(idsOf(unwatched, true)).toEqual([]);
-  const failing = { ...FINE, capture: capture({ watching: false }), failures: [failure('capture', 5)] };
-  expect(idsOf(failing, true)).toEqual(['not-captured']);
-});
-
 test.for([
   [-60, [expect.stringMatching(/^The backup services cannot read the store/)]],
   [60, []],
@@ -409,22 +390,6 @@ test.for([
     refusedDeletions: 0,
     alarmPins: [],
   };
-  const found = judgeHealth({ report, backups }, { nowMs: NOW });
+  const found = problemsOf({ report, backups });
   expect(found.map((one) => describeProblem(one, { language: 'en' }).message)).toEqual(messages);
-});
-
-test.for([
-  ['another standby has taken over at the same time', {}, true, []],
-  ['it has waited for that standby for too long', {}, false, ['not-captured']],
-  ['the other daemon backs up another etcd', { clusterId: 'b' }, true, ['not-captured']],
-  ['the other daemon runs on the same host', { host: 'cp1' }, true, ['not-captured']],
-  ['the repository is fenced', { fence: 'f1' }, true, ['not-captured']],
-] as const)('a daemon that cannot use its repository because %s', async ([, differing, isChanging, ids]) => {
-  const facts = { clusterId: 'a', ownClusterId: 'a', host: 'cp2', ownHost: 'cp1', ...differing };
-  const refused = { ...failure('capture', 2), code: 'REPOSITORY_IN_USE', facts };
-  const report = { ...FINE, capture: capture({ watching: false, failure: refused }), failures: [refused] };
-  expect(judgeHealth({ report, isChanging }, { nowMs: NOW }).map(({ id }) => id)).toEqual(ids);
-  await using stateDir = tempDir();
-  await writeFile(stateDir.file('nats.json'), '');
-  expect(await isAnswerOfChange(stateDir.path, {}, [report])).toBe(Object.keys(differing).length === 0);
 });

@@ -3,7 +3,7 @@ import type { StoreSpec } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { problemInOneLine } from './describe-problem.ts';
 import { groupOf } from './group-problems.ts';
-import { judgeHealth } from './judge-health.ts';
+import { judgeCluster } from './judge-cluster.ts';
 import { locateStore, withStoreOutages } from './report/store-outages.ts';
 
 const nowMs = Date.parse('2026-11-20T12:00:00Z');
@@ -15,15 +15,17 @@ const s3 = (bucket: string, endpoint: string, prefix = 'etcd'): StoreSpec => ({
   prefix,
 });
 
+const LAST = { full: { at: ago(900), ok: true }, gc: { at: ago(30), ok: true } };
+
 /** A cluster whose changes have waited for ten minutes, with the codes of its failed tasks. */
 function late(cluster: string, store: StoreSpec, codes: Record<string, string> = {}): ClusterReport {
   return {
     cluster,
     store: locateStore(store),
     destinations: [{ name: 'far', periodMs: 60_000, store: locateStore(s3('copies', 'far.example')) }],
-    capture: { at: ago(1), watching: true, timeline: 1, revision: 90 },
+    capture: { at: ago(1), watching: true, timeline: 1, revision: 90, headRevision: 90 },
     durable: { timeline: 1, revision: 50, at: ago(600) },
-    last: {},
+    last: LAST,
     schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 },
     failures: Object.entries(codes).map(([of, code]) => ({ of, code, at: ago(20), message: `${cluster} failed` })),
   };
@@ -31,7 +33,10 @@ function late(cluster: string, store: StoreSpec, codes: Record<string, string> =
 
 function clustersByStore(reports: ClusterReport[]): Record<string, string> {
   const all = withStoreOutages(reports).flatMap((report) =>
-    judgeHealth({ report }, { nowMs }).map((problem) => ({ ...groupOf(problem, report), name: report.cluster })),
+    judgeCluster({ report }, { nowMs }).problems.map((problem) => ({
+      ...groupOf(problem, report),
+      name: report.cluster,
+    })),
   );
   const groups = [...Map.groupBy(all, ({ key }) => key).values()];
   return Object.fromEntries(groups.map((group) => [group[0]!.store ?? 'none', group.map(({ name }) => name).join('')]));
@@ -51,13 +56,17 @@ test('an outage joins all buckets, folders and tasks of a server, but no other s
 
 test('a failure explains no other cluster once the store has taken a backup', () => {
   const store = s3('one', 'eu.example');
-  const stored = { ...late('b', store), last: { delta: { at: ago(5), ok: true, bytes: 9 } }, destinations: [] };
+  const stored = {
+    ...late('b', store),
+    last: { ...LAST, delta: { at: ago(5), ok: true, bytes: 9 } },
+    destinations: [],
+  };
   expect(clustersByStore([late('a', store, { full: 'STORE_BUSY' }), stored])).toEqual({ 'eu.example': 'a', none: 'b' });
 });
 
 test('NATS is suspected only while it is not seen to take changes', () => {
   const adviceFor = (report: ClusterReport) =>
-    problemInOneLine(judgeHealth({ report }, { nowMs })[0]!, { language: 'en' });
+    problemInOneLine(judgeCluster({ report }, { nowMs }).problems[0]!, { language: 'en' });
   const queued = late('a', s3('one', 'eu.example'));
   expect(adviceFor(queued)).not.toContain('restart nats-server');
   expect(adviceFor({ ...queued, capture: { ...queued.capture!, lagMs: 500_000 } })).toContain('restart nats-server');

@@ -4,7 +4,7 @@ import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { expect, test } from 'vitest';
 import { withStoredEnd, type BackupFacts } from './backups/backup-facts.ts';
 import type { HealthFacts } from './health-facts.ts';
-import { judgeCluster } from './judge-health.ts';
+import { judgeCluster } from './judge-cluster.ts';
 import { restorableMs } from './report/judge-report.ts';
 import { unconfigured } from './invariants.ts';
 import { recordDiffers } from './backups/recorded-facts.ts';
@@ -65,17 +65,11 @@ test.each<Case<Partial<ClusterReport>>>([
   [
     'the newest full has lost most keys',
     { last: { full: { at: ago(10), ok: true, lostKeys: { before: 900, now: 3 } } } },
-    { history: 'unknown' },
+    {},
     ['keys-lost'],
   ],
   ['the reading has expired', { repository: { ...READING, expiresAt: ago(1) } }, UNSEEN, []],
   ['the reading is from before a fork', { durable: { ...END, timeline: 2, at: ago(1) } }, UNSEEN, []],
-  [
-    'the restorer is of 0.5',
-    { repository: { at: ago(30), restorable: END, problems: [] } },
-    { keys: 'unknown', records: 'unknown' },
-    [],
-  ],
   [
     'no known problem explains a broken chain',
     { repository: { ...READING, invariants: { ...READING.invariants, chain: 'no' } } },
@@ -147,7 +141,7 @@ test.each<Case<HealthFacts>>([
   ['etcd is ahead for an unknown time', { compared: { rows: 'same', ahead: 3 } }, { history: 'unknown' }, []],
   [
     'a quiet time has just ended',
-    { compared: { rows: 'same', ahead: 3 }, writerHead: { revision: 500, at: ago(40) } },
+    { compared: { rows: 'same', ahead: 3 }, lease: { renewedAt: ago(40), seen: [{ ...END, at: ago(40) }] } },
     {},
     [],
   ],

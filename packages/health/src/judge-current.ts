@@ -41,10 +41,11 @@ export function judgeCurrent(
   const isOtherHistory = found.some(
     (one) => one.id === 'other-cluster' || (one.id === 'invariant-broken' && one.facts.invariant === 'history'),
   );
-  const headRevision = isOtherHistory ? undefined : (facts.members && liveHead(facts.members))?.headRevision;
-  const isAtHead = stored !== undefined && (facts.compared?.ahead === 0 || headRevision === stored.revision);
+  const headRevision = (facts.members && liveHead(facts.members))?.headRevision;
+  // By how many revisions the caller itself saw etcd ahead of the backups, or NaN.
+  const ahead = isOtherHistory ? NaN : (facts.compared?.ahead ?? (headRevision ?? NaN) - (stored?.revision ?? NaN));
   const atMs = newestOf(nowMs, [
-    isAtHead && !isOtherHistory ? nowMs : undefined,
+    ahead === 0 || (ahead > 0 && headRevision === stored?.revision) ? nowMs : undefined,
     report && reportedCurrentMs(report, nowMs),
     report && stored && facts.observed?.currentAtMs,
     backups?.end?.timeMs && backups.end.timeMs - (lease?.aheadMs ?? 0),
@@ -61,18 +62,19 @@ export function judgeCurrent(
     return { ...unlimited, isRecent: isKnown && (hasLimit || ageMs === 0) };
   }
 
-  const problems = [...found];
   const full = fullDeadline(facts, nowMs);
-  if (nowMs >= full.deadlineMs && !found.some(({ id }) => id === 'full-old')) {
-    const since = new Date(full.newestMs).toISOString();
-    problems.push({ id: 'full-old', since, facts: { limitMs: full.deadlineMs - full.newestMs } });
-  }
-  // A new cluster counts from its registration.
-  const beganMs = stored === undefined ? Date.parse(report?.registeredAt ?? lease?.since ?? '') : atMs;
+  const [isFullLate, fullSince] = [nowMs >= full.deadlineMs, new Date(full.newestMs).toISOString()];
   if (deltaPeriodMs === 0 && stored !== undefined) {
+    const problems = isFullLate && !lacksDaemon ? withDelay([...found], fullSince, report) : [...found];
     return { ...unlimited, problems, deadlineMs: full.deadlineMs, isRecent: isKnown };
   }
+  const problems = [...found];
+  if (isFullLate && !found.some(({ id }) => id === 'full-old')) {
+    problems.push({ id: 'full-old', since: fullSince, facts: { limitMs: full.deadlineMs - full.newestMs } });
+  }
 
+  // A new cluster counts from its registration.
+  const beganMs = stored === undefined ? Date.parse(report?.registeredAt ?? lease?.since ?? '') : atMs;
   // The report of a watcher is always recent, but the lease of a large fleet is renewed less often.
   const renewalMs = Math.max(RENEWAL_MS, report?.capture === undefined ? (lease?.renewMs ?? 0) : 0);
   const limitMs = currentLimitMs(deltaPeriodMs) + renewalMs - RENEWAL_MS;
@@ -82,7 +84,7 @@ export function judgeCurrent(
   const starts = [hasAllSources(facts) ? beganMs : undefined, writerMs, parseTime(refusal?.since)];
   const deadlineMs = Math.min(...starts.map((startMs) => (startMs || Infinity) + limitMs));
   const isRecent = ageMs <= renewalMs + storingMs(deltaPeriodMs);
-  const isAhead = stored !== undefined && isEtcdAhead(stored, { headRevision, lease, report });
+  const isAhead = stored !== undefined && isEtcdAhead(stored, { ahead, lease, report });
   // The lease names a revision that should have been uploaded, which also reveals a capture that lags on a busy etcd.
   const isDue = compare(lease?.due, stored) > 0 && nowMs - Date.parse(lease!.due!.at) > storingMs(deltaPeriodMs);
   const isDelayed = nowMs >= deadlineMs || (isAhead && ageMs > 0 && (!isRecent || (isDue && report === undefined)));
@@ -115,15 +117,11 @@ function hasAllSources(facts: HealthFacts): boolean {
 
 function isEtcdAhead(
   stored: Stored,
-  known: { headRevision: number | undefined; lease: LeaseFacts | undefined; report: ClusterReport | undefined },
+  known: { ahead: number; lease: LeaseFacts | undefined; report: ClusterReport | undefined },
 ): boolean {
   const { timeline = stored.timeline, headRevision = 0, seen } = known.report?.capture ?? {};
-  const heads = [
-    { timeline: stored.timeline, revision: known.headRevision ?? 0 },
-    { timeline, revision: Math.max(headRevision, seen?.revision ?? 0) },
-    ...(known.lease?.seen ?? []),
-  ];
-  return heads.some((head) => compare(head, stored) > 0);
+  const heads = [{ timeline, revision: Math.max(headRevision, seen?.revision ?? 0) }, ...(known.lease?.seen ?? [])];
+  return known.ahead > 0 || heads.some((head) => compare(head, stored) > 0);
 }
 
 /** Returns the time of the newest full snapshot, and when the next one is overdue. One is taken at every tick, even without changes. */

@@ -3,7 +3,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from './host-record.ts';
 import { problemInOneLine } from '../describe-problem.ts';
-import { judgeHealth } from '../judge-health.ts';
+import { judgeCluster } from '../judge-cluster.ts';
 import { readHostRecovery, withRecovery } from './unfinished-recovery.ts';
 
 const DAY_MS = 86_400_000;
@@ -48,6 +48,9 @@ test.each([
   [false, 'recover quorum'],
   [true, 'recover cluster --resume --plan'],
 ])("a machine that cannot ask the members repeats a daemon's alert (of a recovery: %s)", (isOfRecovery, command) => {
-  const [problem] = judgeHealth({ alertedOutage: { since: new Date(0).toISOString(), isOfRecovery } }, { nowMs: 0 });
+  const [problem] = judgeCluster(
+    { alertedOutage: { since: new Date(0).toISOString(), isOfRecovery } },
+    { nowMs: 0 },
+  ).problems;
   expect(problemInOneLine(problem!, { language: 'en' })).toContain(`etcd-ops ${command}`);
 });
