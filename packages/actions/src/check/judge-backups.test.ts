@@ -37,9 +37,9 @@ test.for([
   ['fail', 121, 60_000],
   ['fail', 120, 2 * HOUR],
 ] as const)('without etcd, an old delta is %s if the daemon saw revision %i %i ms ago', ([level, revision, agoMs]) => {
-  const writerHead = { revision, at: new Date(NOW - agoMs).toISOString() };
+  const lease = { seen: [{ timeline: 1, revision, at: new Date(NOW - agoMs).toISOString() }] };
   const idle = { ...SOUND, end: { revision: 120, timeMs: NOW - 100 * HOUR } };
-  const findings = judgeBackups(idle, { nowMs: NOW, writerHead, limits: { maxDeltaAgeMs: HOUR } });
+  const findings = judgeBackups(idle, { nowMs: NOW, lease, limits: { maxDeltaAgeMs: HOUR } });
   expect(findings.find(({ id }) => id === 'backup.end')?.level).toBe(level);
 });
 

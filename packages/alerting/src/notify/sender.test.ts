@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@etcd-ops/health';
+import type { JudgedProblem } from '@etcd-ops/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
@@ -12,7 +12,7 @@ import { Sender } from './sender.ts';
 
 const BEGIN = '2026-11-20T06:00:00.000Z';
 const LIMITED = new DeliveryError('The webhook returned HTTP 429', true, 0);
-const UNREACHABLE: HealthProblem = { id: 'etcd-unreachable', facts: {} };
+const UNREACHABLE: JudgedProblem = { id: 'etcd-unreachable', facts: {}, severity: 'warning' };
 
 /** A sender with the default settings. Its webhook throws `webhook.error`, and its command takes everything. */
 function startSender() {
@@ -40,11 +40,11 @@ function startSender() {
     wording: { language: 'en' },
     clock,
   });
-  const deliver = (id: string, problem?: HealthProblem): void => {
+  const deliver = (id: string, problem?: JudgedProblem): void => {
     const event: NotifiedEvent = { id, what: 'fork', at: BEGIN, text: id };
     void sender.deliver([event], (channel) => problem && announcer.noteEvent({ problem }, [channel]), signal);
   };
-  const show = async (seconds: number, problem: HealthProblem): Promise<void> => {
+  const show = async (seconds: number, problem: JudgedProblem): Promise<void> => {
     for (let passed = 0; passed < seconds; passed += 5) {
       announcer.note({ findings: [{ problem }], wouldShow: () => true, isCurrent: false, clusters: 1 });
       await announcer.step('term', signal);

@@ -1,4 +1,4 @@
-import { groupOf, type HealthProblem } from '@etcd-ops/health';
+import { groupOf, judgeProblem, type HealthProblem } from '@etcd-ops/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { pagerDutyEvents } from '../notify/pagerduty-events.ts';
@@ -9,13 +9,18 @@ import type { Finding } from './observation.ts';
 const STEP_MS = 5_000;
 
 function findingOf(cluster: string, problem: HealthProblem, bucket = 's3://eu'): Finding {
-  return { cluster, problem, group: groupOf(problem, { store: { bucket } }) };
+  return { cluster, problem: judgeProblem(problem, 0), group: groupOf(problem, { store: { bucket } }) };
 }
 
 function failing(cluster: string, { of = 'delta', bucket = 's3://eu' } = {}): Finding {
   const failure = { of, code: 'STORE_UNREACHABLE', message: `Writing to ${cluster} failed` };
   return findingOf(cluster, { id: of === 'delta' ? 'backup-fails' : 'task-fails', facts: { failure } }, bucket);
 }
+
+const overdue = (finding: Finding): Finding => ({
+  ...finding,
+  problem: { ...finding.problem, severity: 'critical', isOverdue: true },
+});
 
 const region = (count: number): Finding[] => Array.from({ length: count }, (_, index) => failing(`c${index}`));
 
@@ -70,7 +75,7 @@ test.each([30, 250])(
     await show(100, region(count));
     restart();
     for (const share of [1, 0.5, 0.1, 0]) await show(70, region(count * share));
-    expect(chat()).toEqual(['CRITICAL', 'ENDED'].map((word) => `${word} ${count} clusters with the store s3://eu`));
+    expect(chat()).toEqual(['WARNING', 'ENDED'].map((word) => `${word} ${count} clusters with the store s3://eu`));
     expect(program.map(({ problem }) => `${problem!.key} ${problem!.state}`).toSorted()).toEqual(
       region(count)
         .flatMap(({ cluster }) => [`${cluster}/storing open`, `${cluster}/storing ended`])
@@ -86,18 +91,32 @@ test('clusters that join or leave an alert are collected, but another store does
   const other = failing('far', { bucket: 's3://us' });
   await show(70, region(2));
   for (const count of [3, 5]) await show(70, [...region(count), other]);
-  expect(chat()).toEqual(['CRITICAL 2 clusters with the store s3://eu', 'CRITICAL far']);
+  expect(chat()).toEqual(['WARNING 2 clusters with the store s3://eu', 'WARNING far']);
   expect(program).toHaveLength(6);
   await show(100, [...region(5), other]);
   await show(310, [...region(1), other]);
-  expect(chat().slice(2)).toEqual(['CRITICAL 3', 'ENDED 4'].map((start) => `${start} clusters with the store s3://eu`));
+  expect(chat().slice(2)).toEqual(['WARNING 3', 'ENDED 4'].map((start) => `${start} clusters with the store s3://eu`));
 });
 
 test('a warning does not hold back a critical problem of its store', async () => {
   const { show, chat } = startScheduler();
   await show(190, [failing('idle', { of: 'gc' })]);
-  await show(65, [failing('idle', { of: 'gc' }), failing('busy')]);
+  await show(65, [failing('idle', { of: 'gc' }), overdue(failing('busy'))]);
   expect(chat()).toEqual(['WARNING idle', 'CRITICAL busy']);
+});
+
+test('a store that stays away is one warning and one page, although its clusters reach the limit one by one', async () => {
+  const { show, chat, pager } = startScheduler();
+  await show(250, region(30));
+  for (const count of [1, 10, 30])
+    await show(
+      10,
+      region(30).map((one, at) => (at < count ? overdue(one) : one)),
+    );
+  await show(30, region(30).map(overdue));
+  expect(chat().map((text) => text!.split(' ')[0])).toEqual(['WARNING', 'CRITICAL']);
+  await show(600, region(30).map(overdue));
+  expect(pager()).toMatchObject({ pages: 2, open: 1 });
 });
 
 test('problems that only read alike share a message, but each must last by itself', async () => {
@@ -107,7 +126,7 @@ test('problems that only read alike share a message, but each must last by itsel
   await show(15, dead('a', 'b', 'restarting'));
   await show(60, dead('a', 'b'));
   await show(30, dead('a', 'b', 'prod'));
-  expect(chat()).toEqual(['CRITICAL 2 clusters', 'CRITICAL prod']);
+  expect(chat()).toEqual(['WARNING 2 clusters', 'WARNING prod']);
 });
 
 test('a store is one incident in a pager until its last cluster recovers, and another store is another', async () => {

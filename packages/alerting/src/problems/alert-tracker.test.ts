@@ -4,7 +4,7 @@ import { partialObservation } from './observation.ts';
 
 test('the pending time of an alert begins when its problem is no longer expected', () => {
   const tracker = new AlertTracker();
-  const problem = { id: 'not-stored', facts: {} } as const;
+  const problem = { id: 'not-stored', facts: {}, severity: 'warning' } as const;
   let seconds = 0;
   while (seconds < 600 && !tracker.present().some(isDueToFire)) {
     seconds += 5;

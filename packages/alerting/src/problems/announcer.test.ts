@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import type { HealthProblem } from '@etcd-ops/health';
+import { judgeProblem, type HealthProblem, type JudgedProblem } from '@etcd-ops/health';
 import { sampleProblems } from '@etcd-ops/health/testing';
 import { clusterSpecSchema, notificationSchema, type NotifiedEvent } from '@etcd-ops/bus';
 import { LocalStore, noticesKey, readInventory } from '@etcd-ops/core';
@@ -11,6 +11,7 @@ import { NotificationLog } from './notification-log.ts';
 import { repositoryLog } from './repository-log.ts';
 
 const STEP_MS = 5_000;
+const BEGIN_MS = Date.parse('2026-11-20T06:00:00Z');
 const NO_QUORUM: HealthProblem = { id: 'no-quorum', facts: { voters: 3, answering: 1, members: ['m2', 'm3'] } };
 const DELETION: Extract<HealthProblem, { id: 'deletion' }> = {
   id: 'deletion',
@@ -29,6 +30,14 @@ const DELTA_FAILS = failing('backup-fails', 'delta', 'STORE_FAILED');
 const GONE: HealthProblem = { id: 'repository-gone', facts: {} };
 const UNREACHABLE: HealthProblem = { id: 'etcd-unreachable', facts: {} };
 
+/** A problem with its own severity, or with that of the outcome which it explains. */
+type Shown = HealthProblem | JudgedProblem;
+const overdue = (problem: HealthProblem): Shown => ({ ...problem, severity: 'critical', isOverdue: true });
+const findingOf = (problem: Shown) => ({
+  cluster: 'prod',
+  problem: 'severity' in problem ? problem : judgeProblem(problem, BEGIN_MS),
+});
+
 /** Daemons that share a repository, a clock and two receivers. */
 function startWorld() {
   const scratch = tempDir();
@@ -41,7 +50,7 @@ function startWorld() {
   });
   const received = { webhook: [] as NotifiedEvent[], command: [] as NotifiedEvent[] };
   const away = new Set<string>();
-  let nowMs = Date.parse('2026-11-20T06:00:00Z');
+  let nowMs = BEGIN_MS;
   const sender = {
     channels: Object.keys(received),
     findKinds: () => Promise.resolve({}),
@@ -68,8 +77,8 @@ function startWorld() {
       const clock = { now: () => nowMs, sleep: () => Promise.resolve() };
       return new Announcer({ notificationLog, sender, what: 'failure', wording: { language: 'en' }, clock });
     },
-    async show(daemons: Announcer[], seconds: number, problems: HealthProblem[] | 'unknown'): Promise<void> {
-      const findings = problems === 'unknown' ? [] : problems.map((problem) => ({ cluster: 'prod', problem }));
+    async show(daemons: Announcer[], seconds: number, problems: Shown[] | 'unknown'): Promise<void> {
+      const findings = problems === 'unknown' ? [] : problems.map(findingOf);
       for (let passedMs = 0; passedMs < seconds * 1_000; passedMs += STEP_MS, nowMs += STEP_MS) {
         for (const one of daemons) {
           one.note({ findings, wouldShow: () => problems !== 'unknown', isCurrent: false, clusters: 1 });
@@ -193,7 +202,7 @@ test.each([
 test('the event of a failed full does not stand for a lost repository', async () => {
   await using world = startWorld();
   const daemon = await world.start('a');
-  daemon.noteEvent({ cluster: 'prod', problem: FULL_FAILS }, ['webhook', 'command']);
+  daemon.noteEvent(findingOf(FULL_FAILS), ['webhook', 'command']);
   await world.show([daemon], 40, [GONE]);
   expect(world.sent()).toEqual(['repository-gone open']);
 });
@@ -224,7 +233,7 @@ test('a receiver that was away gets the open problem, and the other receiver get
 test('an event is the first message of its problem, for the receivers that took it', async () => {
   await using world = startWorld();
   const daemon = await world.start('a');
-  daemon.noteEvent({ cluster: 'prod', problem: DELETION }, ['webhook']);
+  daemon.noteEvent(findingOf(DELETION), ['webhook']);
   await world.show([daemon], 60, [DELETION]);
   await world.show([daemon], 30, []);
   expect([world.sent(), world.sent('command')]).toEqual([['deletion ended'], ['deletion open', 'deletion ended']]);
@@ -234,8 +243,8 @@ test('a task that an outage of etcd has failed is no message of its own', async 
   await using world = startWorld();
   const daemon = await world.start('a');
   const witness = failing('task-fails', 'witness', 'ETCD_UNREACHABLE');
-  expect(daemon.covers({ cluster: 'prod', problem: witness })).toBe(true);
-  expect(daemon.covers({ cluster: 'prod', problem: failing('task-fails', 'gc', 'STORE_DENIED') })).toBe(false);
+  expect(daemon.covers(findingOf(witness))).toBe(true);
+  expect(daemon.covers(findingOf(failing('task-fails', 'gc', 'STORE_DENIED')))).toBe(false);
   await world.show([daemon], 60, [NO_QUORUM]);
   await world.show([daemon], 300, [witness]);
   expect(world.sent()).toEqual(['no-quorum open', 'no-quorum ended']);
@@ -245,8 +254,8 @@ test('a store that refuses its keys is one alert, also when another task fails b
   await using world = startWorld();
   const daemon = await world.start('a');
   const gc = failing('task-fails', 'gc', 'STORE_CREDENTIALS');
-  expect(daemon.covers({ cluster: 'prod', problem: gc })).toBe(true);
-  expect(daemon.covers({ cluster: 'prod', problem: failing('task-fails', 'copy', 'STORE_CREDENTIALS') })).toBe(false);
+  expect(daemon.covers(findingOf(gc))).toBe(true);
+  expect(daemon.covers(findingOf(failing('task-fails', 'copy', 'STORE_CREDENTIALS')))).toBe(false);
   await world.show([daemon], 30, [gc]);
   await world.show([daemon], 300, [gc, failing('backup-fails', 'delta', 'STORE_CREDENTIALS')]);
   expect(world.sent()).toEqual(['backup-fails open']);
@@ -265,8 +274,33 @@ test('damaged records silence nothing, and those of encrypted backups name no ke
 test('two hosts without power make one critical message within a minute, although their quorum is only unknown', async () => {
   await using world = startWorld();
   const unknown: HealthProblem = { id: 'quorum-unknown', facts: { voters: 3, answering: 1, members: ['m2', 'm3'] } };
-  await world.show([await world.start('a')], 60, [failing('not-stored', 'delta', 'ETCD_NO_LEADER'), unknown]);
+  const [daemons, late] = [[await world.start('a')], failing('not-stored', 'delta', 'ETCD_NO_LEADER')];
+  await world.show(daemons, 25, [late, unknown]);
+  await world.show(daemons, 35, [late, overdue(unknown)]);
+  await world.show(daemons, 600, [overdue(late), overdue(unknown)]);
   expect(world.received.webhook).toMatchObject([{ problem: { id: 'quorum-unknown', severity: 'critical' } }]);
+});
+
+test('a warning is sent again at once when it becomes critical, also by the next daemon', async () => {
+  await using world = startWorld();
+  const severities = () => world.received.webhook.map(({ problem }) => problem!.severity);
+  await world.show([await world.start('a')], 250, [DELTA_FAILS]);
+  const next = [await world.start('b')];
+  await world.show(next, 20, [DELTA_FAILS]);
+  expect(severities()).toEqual(['warning']);
+  const late = overdue(failing('not-stored', 'delta', 'STORE_FAILED'));
+  await world.show(next, 10, [late]);
+  expect(severities()).toEqual(['warning', 'critical']);
+  await world.show(next, 600, [late]);
+  await world.show(next, 30, []);
+  expect(world.sent()).toEqual(['backup-fails open', 'not-stored open', 'not-stored ended']);
+});
+
+test('a cause that is only a warning does not mute a page', async () => {
+  await using world = startWorld();
+  const late = overdue(failing('not-stored', 'delta', 'ETCD_NO_LEADER'));
+  await world.show([await world.start('a')], 10, [NO_QUORUM, late]);
+  expect(world.sent()).toEqual(['not-stored open']);
 });
 
 const sample = (id: HealthProblem['id']): HealthProblem => sampleProblems().find((one) => one.id === id)!;

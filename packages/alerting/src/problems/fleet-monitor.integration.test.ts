@@ -2,11 +2,10 @@ import { connectBus, ensureTopology, type Bus, type LoggedAlert } from '@etcd-op
 import { eventually, missingServers, PATIENT, skipFor, startNats, useRealTimeouts } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { natsLog } from './nats-log.ts';
-import { observeServices } from './observation.ts';
 import { SenderLease } from './sender-lease.ts';
+import { surveyServices } from './survey.ts';
 
-const observed = async (bus: Bus) =>
-  (await observeServices(bus, { nowMs: Date.now() })).findings.map(({ problem }) => problem);
+const observed = async (bus: Bus) => (await surveyServices(bus)).problems;
 
 describe('the schedulers of a fleet', skipFor(missingServers()), () => {
   test('have one sender: after a crash, after a stop, and while NATS is away', async () => {

@@ -1,13 +1,20 @@
+import type { FleetAnswer } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { AlertTracker, isDueToFire } from './alert-tracker.ts';
-import { partialObservation, withNodes } from './observation.ts';
+import { SurveyJudge } from './observation.ts';
+import { withInstallation } from './survey.ts';
+
+function observe(degradedNodes: FleetAnswer['degradedNodes']) {
+  const survey = withInstallation({ clusters: new Map(), problems: [], extent: 'complete' }, { degradedNodes });
+  return new SurveyJudge().judge(survey, { nowMs: 0, monotonicMs: 0 });
+}
 
 /** Returns the alerts that fire while these nodes are down one after the other. */
 function alertsOf(nodes: string[], downMs: number): string[] {
   const [tracker, fired] = [new AlertTracker(), new Set<string>()];
   for (let nowMs = 0; nowMs < nodes.length * downMs; nowMs += 5_000) {
     const down = { node: nodes[Math.floor(nowMs / downMs)]!, isDown: true, forMs: nowMs % downMs };
-    tracker.note(withNodes(partialObservation([]), [down]), [], nowMs);
+    tracker.note(observe([down]), [], nowMs);
     for (const { key } of tracker.present().filter(isDueToFire)) fired.add(key);
   }
   return [...fired];
@@ -20,7 +27,7 @@ test('a node that stays down is sent, and a slow rolling restart is not', () => 
 
 test('only nodes that are known to be current resolve the alert', () => {
   const resolves = [undefined, [{ node: 'n3', isDown: true, forMs: 0 }], []].map((nodes) =>
-    withNodes(partialObservation([]), nodes).wouldShow({ id: 'nats-degraded' }),
+    observe(nodes).wouldShow({ id: 'nats-degraded' }),
   );
   expect(resolves).toEqual([false, false, true]);
 });

@@ -8,8 +8,8 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { notificationsSchema } from '../notify/notification-settings.ts';
+import { soundReport, surveyOf, surveyWith } from '../testing/surveys.ts';
 import { NotificationLog } from './notification-log.ts';
-import { partialObservation } from './observation.ts';
 import { ProblemMonitor } from './problem-monitor.ts';
 
 test('each heartbeat follows a listing of its own, and a refusal stands until a call succeeds', async () => {
@@ -33,9 +33,9 @@ test('each heartbeat follows a listing of its own, and a refusal stands until a 
   const monitor = new ProblemMonitor({
     settings: notificationsSchema.parse({ heartbeat: { url } }),
     // Only a listing shows the loss.
-    observe: async (confirm) => {
+    survey: async (confirm) => {
       if (confirm) listings.push(nowMs);
-      return { ...partialObservation([]), isCurrent: !(confirm && isGone(nowMs)) };
+      return { ...surveyOf([soundReport(nowMs + 1)]), isConfirmed: !(confirm && isGone(nowMs)) };
     },
     term: () => 1,
     notificationLog: new NotificationLog({}),
@@ -58,9 +58,9 @@ test('problems are still observed after the clock was set back', async () => {
   };
   await new ProblemMonitor({
     settings: notificationsSchema.parse({ command: ['true'] }),
-    observe: async () => {
+    survey: async () => {
       observedMs = elapsedMs;
-      return partialObservation([]);
+      return surveyOf([]);
     },
     term: () => 1,
     notificationLog: new NotificationLog({}),
@@ -74,19 +74,19 @@ test('problems are still observed after the clock was set back', async () => {
 test('a receiver that wants only failed tasks hears of an unreachable store, and of no other problem', async () => {
   await using scratch = tempDir();
   const failure = { of: 'delta', code: 'STORE_UNREACHABLE', message: 'It does not answer' };
-  const observation = partialObservation([
-    { cluster: 'far', problem: { id: 'backup-fails', facts: { failure } } },
-    { cluster: 'near', problem: { id: 'etcd-unreachable', facts: {} } },
-  ]);
+  const survey = surveyWith({
+    far: { id: 'backup-fails', facts: { failure } },
+    near: { id: 'etcd-unreachable', facts: {} },
+  });
   await new ProblemMonitor({
     settings: notificationsSchema.parse({ command: ['sh', '-c', 'cat >"$0"', scratch.file('sent')], on: ['failure'] }),
-    observe: async () => observation,
+    survey: async () => survey,
     term: () => 1,
     notificationLog: new NotificationLog({}),
     reach: { flags: () => [] },
     logger: createLogger({ level: 'error', name: 'test' }),
     clock: new ManualClock(Date.UTC(2027, 0)),
-  }).sendLast(observation, new AbortController().signal);
+  }).sendLast(survey, new AbortController().signal);
   expect(JSON.parse(readFileSync(scratch.file('sent'), 'utf8'))).toMatchObject({
     happenings: [{ what: 'failure', cluster: 'far', problem: { id: 'backup-fails' } }],
   });
@@ -111,7 +111,7 @@ test.for([
   };
   await new ProblemMonitor({
     settings: notificationsSchema.parse({ command: ['true'] }),
-    observe: async () => partialObservation([{ cluster: 'prod', problem: { id: 'task-fails', facts: { failure } } }]),
+    survey: async () => surveyWith({ prod: { id: 'task-fails', facts: { failure } } }),
     term: () => 1,
     notificationLog,
     reach: { flags: () => [] },

@@ -1,4 +1,4 @@
-import { judgeCluster } from '@etcd-ops/health';
+import { judgeCluster, judgeProblem } from '@etcd-ops/health';
 import { sampleProblems } from '@etcd-ops/health/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
@@ -20,11 +20,11 @@ test.each([
 });
 
 test.each([
-  ['en', 'needs only the backups.\n'],
-  ['zh', '只需要备份即可恢复。\n'],
+  ['en', 'need only the backups.\n'],
+  ['zh', '两者都只需要备份。\n'],
 ] as const)('check advises other commands, but not itself (%s)', (language, remedy) => {
-  const { invariants } = judgeCluster({}, { nowMs: 0 });
-  const result = { findings: [], problems: sampleProblems(), invariants, unconfigured: [], lacksKey: false };
+  const problems = sampleProblems().map((one) => judgeProblem(one, 0));
+  const result = { ...judgeCluster({}, { nowMs: 0 }), findings: [], problems, unconfigured: [], lacksKey: false };
   const text = renderCheck('prod', result, language);
   expect(text).not.toContain('etcd-ops check');
   expect(text).not.toMatch(/[:：]\n {2}\S/);

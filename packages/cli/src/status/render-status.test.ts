@@ -1,4 +1,4 @@
-import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/health';
+import { groupOf, judgeCluster, judgeProblem, judgeServices, type HealthProblem } from '@etcd-ops/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError, Warning } from '@etcd-ops/core';
 import { displayWidth, type Language } from '@etcd-ops/texts';
@@ -31,7 +31,7 @@ const ETCD = {
 };
 const REPORT: ClusterReport = {
   cluster: 'prod',
-  capture: { at: iso(1), watching: true, timeline: 1, revision: 2_000, etcd: ETCD },
+  capture: { at: iso(1), watching: true, timeline: 1, revision: 2_000, headRevision: 2_000, etcd: ETCD },
   durable: { timeline: 1, revision: 2_000, at: iso(3_600) },
   last: {},
   repository: { at: iso(1), invariants: { chain: 'yes', keys: 'yes', records: 'yes' }, problems: [] },
@@ -46,10 +46,18 @@ const WELL = {
   restoreMs: 61_000,
 };
 
+function described(problems: HealthProblem[], cluster: string | undefined, language: Language) {
+  return describeProblems(
+    problems.map((one) => judgeProblem(one, NOW)),
+    cluster,
+    language,
+  );
+}
+
 function shown(status: Partial<ClusterStatus>, report: ClusterReport = REPORT): ShownCluster {
-  const { invariants } = judgeCluster({ report }, { nowMs: NOW });
+  const { verdict, outcomes, invariants } = judgeCluster({ report }, { nowMs: NOW });
   return {
-    status: { cluster: 'prod', problems: [], invariants, last: {}, failures: [], ...status },
+    status: { cluster: 'prod', problems: [], verdict, outcomes, invariants, last: {}, failures: [], ...status },
     facts: { report, backups: status.repository && BACKUPS },
   };
 }
@@ -59,7 +67,7 @@ function render(
   options: { language?: Language; verbose?: boolean; services?: typeof ALL_RUN; named?: string } = {},
 ) {
   const { language = 'en', verbose = false, services = ALL_RUN, named } = options;
-  const problems = describeProblems(judgeServices(services), undefined, language);
+  const problems = described(judgeServices(services), undefined, language);
   return renderStatus(problems, clusters, { nowMs: NOW, language, verbose, named });
 }
 
@@ -82,13 +90,13 @@ test('when all is well, a few lines say until when, proven when, and how long a 
 });
 
 test('a cluster whose members nobody has seen is not called well', () => {
-  const { capture: _, ...unseen } = REPORT;
-  expect(render([shown({}, unseen)])).toMatch(/^prod: the backups are healthy, but the state of etcd is unknown\n/);
+  const { etcd: _, ...capture } = REPORT.capture!;
+  expect(render([shown({}, { ...REPORT, capture })])).toMatch(
+    /^prod: the backups are healthy, but the state of etcd is unknown\n/,
+  );
 });
 
-test('what was not checked is named, and an unknown quota is not taken for free space', () => {
-  const { undelivered: _, ...elsewhere } = REPORT;
-  expect(render([shown({}, elsewhere)])).toMatch(/^prod: all is well\n[^]*\nnot checked +whether configured alerts/);
+test('an unknown quota is not taken for free space', () => {
   const { quotaBytes: _quota, ...etcd } = ETCD;
   const text = render([shown({}, { ...REPORT, capture: { ...REPORT.capture!, etcd } })]);
   expect(text).toMatch(/^prod: the backups are healthy, but etcd does not report its quota\n/);
@@ -107,7 +115,7 @@ const PROBLEMS: HealthProblem[] = [
 
 test('nobody is told to start a service that a daemon starts itself', () => {
   const missing = judgeServices({ ...ALL_RUN, scheduler: false }, { isFleet: false });
-  expect(describeProblems(missing, undefined, 'en')).toMatchObject([
+  expect(described(missing, undefined, 'en')).toMatchObject([
     { id: 'service-missing', command: ['etcd-ops', 'status'] },
   ]);
 });
@@ -119,25 +127,25 @@ test.each([
   },
   { isFleet: false, advice: /^Start `etcd-ops snapshot`/ },
 ])('without an answer, the advice fits what was asked (a fleet: $isFleet)', ({ isFleet, advice }) => {
-  const [problem] = describeProblems(judgeServices(undefined, { isFleet }), undefined, 'en');
+  const [problem] = described(judgeServices(undefined, { isFleet }), undefined, 'en');
   expect(problem).toMatchObject({ id: 'no-daemon', advice: expect.stringMatching(advice) });
 });
 
 test('problems come first, each with its age, its command and its page', () => {
-  const problems = describeProblems(PROBLEMS, 'prod', 'en');
+  const problems = described(PROBLEMS, 'prod', 'en');
   const text = render([shown({ problems, repository: WELL })], { services: { ...ALL_RUN, uploader: false } });
   expect(text.split('\n').slice(0, 13)).toEqual([
     'prod: 3 problems',
-    '',
-    'CRITICAL (seen just now): No uploader service is running, so no full snapshots or deltas are uploaded.',
-    '  Start the service:',
-    '    etcd-ops service uploader',
-    '  Manual: docs/operations/monitoring.md#backups-stand-still',
     '',
     'CRITICAL (for 5 min): etcd refuses writes, because its database has reached the quota (NOSPACE).',
     '  Free up space in the database, and disarm the alarm:',
     '    etcd-ops recover space --cluster-name prod',
     '  Manual: docs/operations/database-full.md',
+    '',
+    'WARNING (seen just now): No uploader service is running, so no full snapshots or deltas are uploaded.',
+    '  Start the service:',
+    '    etcd-ops service uploader',
+    '  Manual: docs/operations/monitoring.md#backups-stand-still',
     '',
     'WARNING (seen just now): m3 is down, and 2 of 3 members keep the quorum.',
   ]);
@@ -156,7 +164,7 @@ test('services that could not be looked up are named as unknown', () => {
 
 test('in a fleet, the clusters with problems come first, and each other one takes a line', () => {
   const troubled = (cluster: string, some: HealthProblem[]) =>
-    shown({ cluster, problems: describeProblems(some, cluster, 'en') });
+    shown({ cluster, problems: described(some, cluster, 'en') });
   const text = render([shown({ cluster: 'a' }), troubled('b', PROBLEMS.slice(1)), troubled('c', PROBLEMS)]);
   expect(text.split('\n').filter((line) => /^(\d|\w:)/.test(line))).toEqual([
     '2 of 3 clusters have problems.',
@@ -170,7 +178,7 @@ function fleetOf(size: number, problemsOf: (index: number) => HealthProblem[], l
   return Array.from({ length: size }, (_, index): ShownCluster => {
     const [cluster, problems] = [`c${index}`, problemsOf(index)];
     const groups = problems.map((problem) => groupOf(problem, { store: { bucket: 's3://eu' } }));
-    return { ...shown({ cluster, problems: describeProblems(problems, cluster, language) }), groups };
+    return { ...shown({ cluster, problems: described(problems, cluster, language) }), groups };
   });
 }
 
@@ -198,8 +206,8 @@ test.each([30, 1_000])('%i clusters take one screen, however many of them have p
 test('a store is shown once with its clusters, and --verbose still has each cluster', () => {
   const fleet = fleetOf(30, (index) => (index < 3 ? failing('STORE_UNREACHABLE', index) : []));
   const text = render([...fleet, shown({ cluster: 'unseen' }, { ...REPORT, capture: { at: iso(1), watching: true } })]);
-  expect(text).toMatch(/^3 clusters with the store s3:\/\/eu \(c0, c1, c2\), for example c0:\nCRITICAL/);
-  expect(text.match(/CRITICAL/g)).toHaveLength(1);
+  expect(text).toMatch(/^3 clusters with the store s3:\/\/eu \(c0, c1, c2\), for example c0:\nWARNING/);
+  expect(text.match(/WARNING/g)).toHaveLength(1);
   expect(text).toContain('3 of 31 clusters have problems.\nFor 1 cluster without known problems, the state of etcd');
   expect(render(fleet, { verbose: true }).match(/^c\d+:/gm)).toHaveLength(30);
 });
@@ -214,7 +222,7 @@ test('the verdict of a fleet does not call a cluster of unknown state free of pr
 });
 
 test('a named cluster of a fleet is shown alone, and a wrong name is not taken for one', () => {
-  const fleet = [shown({ cluster: 'a' }), shown({ cluster: 'b', problems: describeProblems(PROBLEMS, 'b', 'en') })];
+  const fleet = [shown({ cluster: 'a' }), shown({ cluster: 'b', problems: described(PROBLEMS, 'b', 'en') })];
   const text = render(fleet, { named: 'a' });
   expect(text).toMatch(/^a: all is well\n[^]*\nNot shown: 1 other cluster, 1 with problems\.\n/);
   expect(text).not.toContain('--cluster-name b');
@@ -326,11 +334,11 @@ test('speaks Chinese as well, with the remedy for the very cause of a failure', 
     attempts: 3,
   };
   const newestFull = { key: 'k', timeline: 1, revision: 1_700, bytes: 1_000, time: iso(100) };
-  const problems = describeProblems([{ id: 'backup-fails', since: iso(30), facts: { failure } }], 'prod', 'zh');
+  const problems = described([{ id: 'backup-fails', since: iso(30), facts: { failure } }], 'prod', 'zh');
   const status = { problems, next: { gc: iso(-90) }, failures: [failure], repository: { ...WELL, newestFull } };
   const text = render([shown(status)], { language: 'zh', verbose: true });
   expect(text).toMatch(
-    /^prod：有 1 个问题\n\n严重（已持续 30 秒）：增量备份失败：存储操作失败：prod\/a.*\n +文件系统是只读的：/,
+    /^prod：有 1 个问题\n\n警告（已持续 30 秒）：增量备份失败：存储操作失败：prod\/a.*\n +文件系统是只读的：/,
   );
   expect(text).toContain('手册：docs/zh/operations/monitoring.md#backups-stand-still');
   expect(text).toMatch(/上次全量备份 +revision 1,700，1\.0 kB，2026-11-20 11:58:20Z（100 秒前）/);

@@ -47,8 +47,11 @@ test('a daemon whose only cluster was removed reports that', skipFor(missingServ
   const http = { host: '127.0.0.1', port: 0 };
   await using daemon = await monitor.startDaemon({ ...options, clusters: [cluster], restoreRoots: [], http });
   const patience = { timeoutMs: 90_000, intervalMs: 500 };
-  await eventually(async () => expect(await metrics.text()).toContain('etcdops_invariant{cluster="prod"'), patience);
-  expect(await metrics.text()).not.toContain('id="no-daemon"');
+  await eventually(async () => {
+    const text = await metrics.text();
+    expect(text).toContain('etcdops_invariant{cluster="prod"');
+    expect(text).not.toContain('id="no-daemon"');
+  }, patience);
   await clusterSpecs(daemon.bus).delete(clusterKey('prod'));
   await eventually(async () => expect(await metrics.text()).toContain('id="no-daemon"'), patience);
 });

@@ -1,12 +1,13 @@
 import type { JudgedDisks } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { fakeDisk } from '@etcd-ops/core/testing';
-import type { Observation } from '@etcd-ops/alerting';
+import type { Survey } from '@etcd-ops/alerting';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { DiskObserver } from './disk-observer.ts';
 
 const MIB = 2 ** 20;
+const EMPTY: Survey = { clusters: new Map(), problems: [], extent: 'complete' };
 
 test.for([
   [5_000, [], 'no-daemon not-stored', false],
@@ -21,12 +22,10 @@ test.for([
     const observer = new DiskObserver(dir.path, undefined);
     for (const [index, mib] of databases.entries()) observer.noteDatabase(`c${index}`, mib * MIB);
     observer.noteDatabase('c0', undefined);
-    const others = { findings: ['no-daemon', 'not-stored'].map((id) => ({ problem: { id } })), wouldShow: () => false };
-    const seen = await observer.addTo(others as unknown as Observation, signal);
-    expect([seen.findings.map(({ problem }) => problem.id).join(' '), seen.wouldShow({ id: 'disk-low' })]).toEqual(
-      expected,
-    );
-    expect(seen.wouldShow({ id: 'not-stored' })).toBe(false);
+    const problems = (['no-daemon', 'not-stored'] as const).map((id) => ({ id, facts: {} }));
+    const seen = await observer.addTo({ ...EMPTY, problems, wouldShow: () => false }, signal);
+    expect([seen.problems.map(({ id }) => id).join(' '), seen.wouldShow!({ id: 'disk-low' })]).toEqual(expected);
+    expect(seen.wouldShow!({ id: 'not-stored' })).toBe(false);
   },
 );
 
@@ -37,8 +36,8 @@ test("a slow member delays no observation, and only its answer may end an alert 
   const observer = new DiskObserver('/', { name: 'c' } as ClusterSpec, judge);
   observer.noteDatabase('c', MIB);
   const observe = async () => {
-    const seen = await observer.addTo({ findings: [] } as unknown as Observation, signal);
-    return [...seen.findings.map(({ problem }) => problem.id), seen.wouldShow({ id: 'etcd-disk-low' })];
+    const seen = await observer.addTo(EMPTY, signal);
+    return [...seen.clusters.get('c')!.found!.map(({ id }) => id), seen.wouldShow!({ id: 'etcd-disk-low' })];
   };
   expect(await observe()).toEqual([false]);
   const facts = { host: 'cp1', member: 'm1', path: '/data', freeBytes: 1, neededBytes: 2 };

@@ -2,7 +2,7 @@
  * Simulates the election of three daemons on manual clocks. Their readings of the records, their judgement of divergence and the problems that
  * standbys report are real; etcd, the store and the capture are a model. `bin/chaos admin --harmless` plays such events with real processes.
  */
-import { ruleOf } from '@etcd-ops/health';
+import { judgeCluster, judgeFleet } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { encodeWriter, Random, writerKey, type ObjectStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
@@ -12,6 +12,7 @@ import { StandbyObserver } from '../standby/standby-observer.ts';
 
 const START_MS = Date.UTC(2026, 10, 20);
 const POLL_MS = 10_000;
+const LIMIT_MS = 270_000;
 const POLLS_PER_RENEWAL = 6;
 /** The life of a record, and the two polls that notice its last renewal and its end. */
 const TAKEOVER_POLLS_MAX = 20;
@@ -21,7 +22,7 @@ const SOUND_ETCD = { assess: async () => undefined, lacksLeader: async () => fal
 class Site {
   readonly findings: string[] = [];
   takeovers = 0;
-  canStart = true;
+  #canStart = true;
   readonly #random: Random;
   readonly #members: number;
   readonly #objects = new Map<string, { key: string; body: Buffer; bytes: number; modifiedAtMs: number }>();
@@ -58,6 +59,11 @@ class Site {
     }
   }
 
+  /** Ends the active daemon, and lets no other one start. */
+  losePower(): void {
+    [this.#writer, this.#canStart] = [undefined, false];
+  }
+
   async poll(): Promise<void> {
     this.#nowMs += POLL_MS;
     this.#etcd.revision += this.#random.pick([0, 0, 0, 5]);
@@ -74,9 +80,15 @@ class Site {
         if (++this.#writer.polls % POLLS_PER_RENEWAL === 0) this.#renew('writes');
         continue;
       }
-      const problem = (await host.observer.observe()).findings[0]?.problem;
-      host.troubledMs = problem === undefined ? 0 : host.troubledMs + POLL_MS;
-      if (problem && host.troubledMs > ruleOf(problem).delayMs) this.findings.push(`${host.name} pages: ${problem.id}`);
+      const { clusters, problems: fleetProblems } = await host.observer.survey();
+      const options = { nowMs: host.clock.now() };
+      const healths = [...clusters.values()].map((facts) => judgeCluster({ ...facts, fleetProblems }, options));
+      const { verdict, problems } = judgeFleet(fleetProblems, healths, options);
+      // The events may also leave no host running for longer than the limit.
+      const unrenewedMs = this.#nowMs - Math.max(...this.#objects.values().map(({ modifiedAtMs }) => modifiedAtMs));
+      if (verdict === 'critical' && (unrenewedMs < LIMIT_MS || !this.#canStart)) {
+        this.findings.push(`${host.name} pages: ${problems[0]?.id}`);
+      }
       const local = { ...this.#etcd };
       host.divergence.note(local);
       const active = host.writers.active(await host.writers.list());
@@ -84,7 +96,7 @@ class Site {
       if (active && host.divergence.judge(active.record, end) === 'other') this.findings.push(`${host.name} is fenced`);
       host.waited = this.#writer === undefined ? host.waited + 1 : 0;
       if (host.waited > TAKEOVER_POLLS_MAX) this.findings.push(`${host.name} does not take over`);
-      if (active !== undefined || !this.canStart) continue;
+      if (active !== undefined || !this.#canStart) continue;
       host.observer.noteAttended();
       if (this.#writer !== undefined) this.findings.push(`${host.name} displaces a living writer`);
       this.#writer = { name: host.name, polls: 0, since: new Date(host.clock.now()).toISOString() };
@@ -102,7 +114,7 @@ class Site {
     };
     const writers = new WriterPoll('prod', async () => store as unknown as ObjectStore, clock);
     const observer = new StandbyObserver({ name: 'prod' } as ClusterSpec, writers, clock, SOUND_ETCD);
-    return { writers, observer, divergence: new DivergenceCheck(), troubledMs: 0 };
+    return { writers, observer, divergence: new DivergenceCheck() };
   }
 
   #renew(state: 'writes' | 'ended'): void {
@@ -116,6 +128,7 @@ class Site {
       kind: 'writer',
       ...own,
       ...seen,
+      ...(state === 'ended' && { graceMs: 120_000 }),
       seenAt: new Date(clock.now()).toISOString(),
     });
     this.#objects.set(writerKey(own), { key: writerKey(own), body, bytes: body.length, modifiedAtMs: this.#nowMs });
@@ -141,7 +154,10 @@ test('after any sequence of harmless events, one daemon writes, none is fenced, 
 
 test('standbys page if none of them can take over', async () => {
   const site = new Site(new Random(1));
-  site.canStart = false;
-  for (let polls = 0; polls < 25; polls++) await site.poll();
-  expect(site.findings).toContain('a pages: no-daemon');
+  await site.poll();
+  site.losePower();
+  for (let polls = 0; polls < 26; polls++) await site.poll();
+  expect(site.findings).not.toContainEqual(expect.stringContaining('pages'));
+  for (let polls = 0; polls < 3; polls++) await site.poll();
+  expect(site.findings).toContain('b pages: no-daemon');
 });

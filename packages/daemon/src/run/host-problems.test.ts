@@ -2,11 +2,11 @@ import { mkdirSync, rmdirSync } from 'node:fs';
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, Identities, LocalStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
-import { partialObservation, repositoryLog } from '@etcd-ops/alerting';
+import { repositoryLog, withFacts } from '@etcd-ops/alerting';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FenceFiles, WriterPoll } from '@etcd-ops/writer';
-import { HostProblems } from './host-problems.ts';
+import { HostProblems, NOTHING_SURVEYED } from './host-problems.ts';
 
 const AT = '2026-11-20T06:00:00.000Z';
 
@@ -31,22 +31,24 @@ function createHost(path: string) {
 test('a host reports its fence and a missing recipient by itself, and calls no heartbeat while it is fenced', async () => {
   await using dir = tempDir();
   const { problems, fenceFiles, cluster, store, clock } = createHost(dir.path);
-  const observe = () =>
-    problems.addTo(async () => ({ ...partialObservation([]), isCurrent: true }), { isStandby: true });
+  const observe = async (others = NOTHING_SURVEYED) => {
+    const survey = await problems.addTo(async () => others, { isStandby: true });
+    return { ...survey, found: survey.clusters.get('prod')!.found };
+  };
 
   await fenceFiles.fence({ reason: 'diverged', host: 'cp1', at: AT });
   expect(await observe()).toMatchObject({
-    isCurrent: false,
-    findings: [{ problem: { id: 'not-captured', since: AT } }],
+    isConfirmed: false,
+    found: [{ id: 'not-captured', since: AT }],
   });
   const shared = repositoryLog(cluster, async () => store);
   await problems.unlessReporting(shared).write([]);
   expect(await shared.read()).toBeUndefined();
 
   await fenceFiles.release();
-  expect((await observe()).wouldShow({ cluster: 'prod', id: 'not-captured' })).toBe(true);
+  expect((await observe()).wouldShow!({ cluster: 'prod', id: 'not-captured' })).toBe(true);
   clock.skip(600_000);
-  expect((await observe()).findings).toEqual([]);
+  expect((await observe()).found).toEqual([]);
   expect(problems.isReporting).toBe(false);
 
   const spec = { ...cluster, encryption: { recipients: (await Identities.generate()).recipients } };
@@ -56,19 +58,18 @@ test('a host reports its fence and a missing recipient by itself, and calls no h
   );
   clock.skip(60_000);
   // A host without keys inherits the recorded ones.
-  expect((await observe()).findings).toEqual([]);
+  expect((await observe()).found).toEqual([]);
   cluster.encrypt = false;
   clock.skip(600_000);
-  expect((await observe()).findings).toMatchObject([{ problem: { id: 'recipients-differ' } }]);
-  expect((await observe()).isCurrent).toBe(true);
+  expect((await observe()).found).toMatchObject([{ id: 'recipients-differ' }]);
+  expect((await observe()).isConfirmed).toBe(true);
 
   // An unreadable fence file is no fence, so it hides no outage of etcd.
   mkdirSync(fenceFiles.fencePath);
-  const outage = { cluster: 'prod', problem: { id: 'etcd-unreachable', facts: {} } } as const;
-  const observeOutage = async () => ({ ...partialObservation([]), findings: [outage], isCurrent: true });
-  expect(await problems.addTo(observeOutage, { isStandby: true })).toMatchObject({
-    isCurrent: false,
-    findings: [outage, { problem: { id: 'not-stored', facts: { failure: { code: 'FENCE_UNREADABLE' } } } }],
+  const outage = { id: 'etcd-unreachable', facts: {} } as const;
+  expect(await observe(withFacts(NOTHING_SURVEYED, 'prod', { found: [outage] }))).toMatchObject({
+    isConfirmed: false,
+    found: [outage, { id: 'not-stored', facts: { failure: { code: 'FENCE_UNREADABLE' } } }],
   });
 });
 

@@ -47,8 +47,7 @@ test('of three daemons one backs the cluster up, and exactly one other takes ove
   const atWork = new Map<number, Daemon>();
   const ends: Promise<void>[] = [];
   const ports = await freePorts(3);
-  /** For each start, when the daemon was told that another one was last active. */
-  const starts: number[] = [];
+  let starts = 0;
   for (const port of ports) {
     const http = { host: '127.0.0.1', port };
     const stateDir = scratch.file(`state-${port}`);
@@ -63,7 +62,7 @@ test('of three daemons one backs the cluster up, and exactly one other takes ove
         cancelOnSignal: () => ({ signal: context.signal, [Symbol.dispose]: () => undefined }),
         pollPeriodMs: POLL_PERIOD_MS,
         start: (ofRole) => {
-          starts.push(ofRole.othersWroteUntilMs!);
+          starts++;
           return startDaemon({ ...ofRole, stateDir, clusters: [cluster], restoreRoots: [], logger, http });
         },
         run: async (daemon) => {
@@ -81,7 +80,7 @@ test('of three daemons one backs the cluster up, and exactly one other takes ove
     return `${answer.status} ${await answer.text()}`;
   };
   const running = new Set(ports);
-  for (let stoppedAtMs = 0; running.size > 0;) {
+  while (running.size > 0) {
     await eventually(async () => {
       expect(atWork.size).toBe(1);
       const own = { cluster: cluster.name, writer: await fleetId([...atWork.values()][0]!.bus) };
@@ -92,12 +91,9 @@ test('of three daemons one backs the cluster up, and exactly one other takes ove
         );
       }
     }, WAIT);
-    expect(starts).toHaveLength(ports.length - running.size + 1);
-    // The store's clock is known only to about a second.
-    expect(starts.at(-1)).toBeGreaterThanOrEqual(stoppedAtMs - 5_000);
+    expect(starts).toBe(ports.length - running.size + 1);
     const [[port, daemon]] = [...atWork] as [[number, Daemon]];
     running.delete(port);
-    stoppedAtMs = Date.now();
     await daemon.stop();
     await eventually(() => !atWork.has(port), WAIT);
   }

@@ -40,10 +40,12 @@ export class StandbyHealth {
   readonly #clock: Clock;
   #last: Promise<StandbyView | undefined> = Promise.resolve(undefined);
   #dueMs = -Infinity;
+  readonly #startedAt: string;
 
   constructor(readFacts: () => Promise<HealthFacts>, clock: Clock) {
     this.#readFacts = readFacts;
     this.#clock = clock;
+    this.#startedAt = new Date(clock.now()).toISOString();
   }
 
   /** Returns undefined while the store cannot be read. */
@@ -59,8 +61,11 @@ export class StandbyHealth {
   async #judge(): Promise<StandbyView | undefined> {
     const facts = await this.#readFacts().catch(() => undefined);
     const nowMs = this.#clock.now();
-    const health = facts && judgeCluster(facts, { nowMs });
-    const isWell = health !== undefined && Object.values(health.outcomes).every((one) => ['good', 'unknown'].includes(one));
+    // Hosts that are set up together start before any of them holds the lease, or has taken a backup.
+    const lease = { seen: [], since: this.#startedAt, ...facts?.lease };
+    const health = facts && judgeCluster({ ...facts, lease }, { nowMs });
+    const isWell =
+      health !== undefined && Object.values(health.outcomes).every((one) => ['good', 'unknown'].includes(one));
     this.#dueMs = monotonicMs(this.#clock) + PAUSE_MS[isWell ? 'well' : 'otherwise'];
     const backups = facts?.backups instanceof EtcdOpsError ? undefined : facts?.backups;
     return health && { health, lastStored: backups?.lastStored };

@@ -7,7 +7,7 @@ import {
 } from '@etcd-ops/health/members';
 import { findProblems, OUTAGE_IDS, summarizeLease, type HealthProblem } from '@etcd-ops/health';
 import { failureOf, type ClusterSpec, type LeaseFacts } from '@etcd-ops/bus';
-import { monotonicMs, renewalDueMs, responseTimeout, type Clock } from '@etcd-ops/core';
+import { lastWriter, monotonicMs, renewalDueMs, responseTimeout, type Clock, type WriterEntry } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { Survey } from '@etcd-ops/alerting';
@@ -33,7 +33,8 @@ export class StandbyObserver {
   #hasNoQuorum = false;
   /** Since when no daemon has been backing up the cluster, or undefined while one is. */
   #unattendedSinceMs: number | undefined;
-  #lease: LeaseFacts | undefined;
+  #entries: readonly WriterEntry[] = [];
+  #renewalSeenMs = 0;
 
   constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
     this.#etcd = etcd;
@@ -79,7 +80,7 @@ export class StandbyObserver {
       findProblems({ members }, { nowMs: this.#clock.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
     const isStuck = !isExplained && monotonicMs(this.#clock) - sinceMs > TAKEOVER_MS;
     return {
-      clusters: new Map([[name, { members, found, lease: this.#lease }]]),
+      clusters: new Map([[name, { members, found, lease: this.#lease() }]]),
       problems: isStuck ? [{ id: 'no-daemon', facts: {} }] : [],
       extent: 'standby',
     };
@@ -104,6 +105,15 @@ export class StandbyObserver {
     );
   }
 
+  /**
+   * Summarises the lease, which counts as renewed when this standby first saw its newest record. A host with a wrong clock, or one that was
+   * suspended, would otherwise page for a lease that has just been renewed.
+   */
+  #lease(): LeaseFacts {
+    const renewedMs = this.#clock.now() - (monotonicMs(this.#clock) - this.#renewalSeenMs);
+    return summarizeLease(this.#entries, renewedMs - (lastWriter(this.#entries)?.modifiedAtMs ?? renewedMs));
+  }
+
   async #readWriters(): Promise<void> {
     const nowMs = monotonicMs(this.#clock);
     const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: responseTimeout(TIMEOUT_MS) });
@@ -111,7 +121,8 @@ export class StandbyObserver {
     const isAttended = entries.some(
       (one) => one.record.state === 'writes' && renewalDueMs(one) > this.#writers.storeNowMs,
     );
-    this.#lease = summarizeLease(entries, this.#writers.clockAheadMs);
+    if (lastWriter(entries)?.modifiedAtMs !== lastWriter(this.#entries)?.modifiedAtMs) this.#renewalSeenMs = nowMs;
+    this.#entries = entries;
     this.#unattendedSinceMs = isAttended ? undefined : (this.#unattendedSinceMs ?? nowMs);
   }
 }
