@@ -112,6 +112,7 @@ describe('the backups are current', () => {
     ['a change waits until just before the limit', behind(269), 'warning not-stored'],
     ['a change waits beyond the limit', behind(271), 'critical NOT-STORED'],
     ['an upload has just been refused', behind(12, refused), 'warning backup-fails'],
+    ['uploads have been refused for a while', behind(200, refused), 'warning backup-fails'],
     ['uploads are refused beyond the limit', behind(271, refused), 'critical NOT-STORED'],
     [
       'a longer delta interval moves the limit',
@@ -142,6 +143,11 @@ describe('the backups are current', () => {
     ['a large fleet has stopped', stored({ lease: lease(1_300, { ttlMs: 3_000_000 }) }), 'critical NOT-STORED'],
     ['the clock of the writer is slow', stored({ lease: lease(5, { seenAt: ago(605) }) }), 'good'],
     ['the lease saw a lower revision', stored({ lease: lease(5, { headRevision: 3 }) }), 'critical NOT-STORED'],
+    [
+      'a delta followed the last renewal',
+      { backups: { ...BACKUPS, end: { revision: 500, timeMs: agoMs(260) } }, lease: lease(300), found: NO_DAEMON },
+      'warning no-daemon',
+    ],
     ['the daemon has just stopped', stored({ lease: lease(269, STOPPED), found: NO_DAEMON }), 'warning no-daemon'],
     [
       'no daemon runs, although etcd is idle',

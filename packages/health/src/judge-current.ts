@@ -44,11 +44,12 @@ export function judgeCurrent(
   const headRevision = (facts.members && liveHead(facts.members))?.headRevision;
   // By how many revisions the caller itself saw etcd ahead of the backups, or NaN.
   const ahead = isOtherHistory ? NaN : (facts.compared?.ahead ?? (headRevision ?? NaN) - (stored?.revision ?? NaN));
+  const uploadedMs = backups?.end?.timeMs && backups.end.timeMs - (lease?.aheadMs ?? 0);
   const atMs = newestOf(nowMs, [
     ahead === 0 || (ahead > 0 && headRevision === stored?.revision) ? nowMs : undefined,
     report && reportedCurrentMs(report, nowMs),
     report && stored && facts.observed?.currentAtMs,
-    backups?.end?.timeMs && backups.end.timeMs - (lease?.aheadMs ?? 0),
+    uploadedMs,
     ...(lease?.seen ?? []).map((seen) => (compare(seen, stored) === 0 ? Date.parse(seen.at) : undefined)),
   ]);
   const ageMs = nowMs - (atMs ?? NaN);
@@ -78,7 +79,11 @@ export function judgeCurrent(
   // The report of a watcher is always recent, but the lease of a large fleet is renewed less often.
   const renewalMs = Math.max(RENEWAL_MS, report?.capture === undefined ? (lease?.renewMs ?? 0) : 0);
   const limitMs = currentLimitMs(deltaPeriodMs) + renewalMs - RENEWAL_MS;
-  const writerMs = newestOf(nowMs, [report?.capture?.at, lease?.renewedAt].map(parseTime));
+  const writerMs = newestOf(nowMs, [
+    parseTime(report?.capture?.at),
+    parseTime(lease?.renewedAt),
+    lease?.renewedAt === undefined ? undefined : uploadedMs,
+  ]);
   // A host that another writer keeps out backs up nothing, however current the backups of that writer are.
   const refusal = found.find((one) => one.id === 'not-captured' && one.facts.failure?.code === 'REPOSITORY_IN_USE');
   const starts = [hasAllSources(facts) ? beganMs : undefined, writerMs, parseTime(refusal?.since)];
@@ -89,8 +94,11 @@ export function judgeCurrent(
   const isDue = compare(lease?.due, stored) > 0 && nowMs - Date.parse(lease!.due!.at) > storingMs(deltaPeriodMs);
   const isDelayed = nowMs >= deadlineMs || (isAhead && ageMs > 0 && (!isRecent || (isDue && report === undefined)));
   const since = atMs === undefined ? undefined : new Date(atMs).toISOString();
+  // A failing delta explains the delay until the limit. Its problem keeps its id, so that an alert on that id does not start over.
+  const isExplained =
+    nowMs < deadlineMs && found.some((one) => one.id === 'backup-fails' && one.facts.failure.of === 'delta');
   return {
-    problems: isDelayed && !lacksDaemon ? withDelay(problems, since, report) : problems,
+    problems: isDelayed && !lacksDaemon && !isExplained ? withDelay(problems, since, report) : problems,
     atMs,
     deadlineMs: Math.min(deadlineMs, full.deadlineMs),
     isKnown,

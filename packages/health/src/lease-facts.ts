@@ -37,8 +37,7 @@ export function summarizeLease(records: readonly WriterEntry[], clockAheadMs = 0
   const { timeline, due, deltaPeriodMs, isSuspended } = record;
   const renewMs = renewalMs(record);
   // A running daemon would record an outage only with its next renewal.
-  const sinceRenewalMs =
-    etcdSilentMs(last) >= OUTAGE_MS ? -etcdSilentMs(last) : record.state === 'ended' ? 0 : renewMs;
+  const sinceRenewalMs = etcdSilentMs(last) >= OUTAGE_MS ? -etcdSilentMs(last) : record.state === 'ended' ? 0 : renewMs;
   return {
     seen,
     since: byOwnClock(record.since, last),

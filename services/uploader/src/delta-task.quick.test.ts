@@ -248,6 +248,16 @@ describe('a position that was lost', skipFor(missingServers()), () => {
     expect(timeline!.deltas.at(-1)!.last).toBe(35);
   });
 
+  it('is dated by the newest delta, and not by its recovery', async () => {
+    await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
+    await writeEvents(fixture.bus, 4);
+    await runDeltaTask(deltaTask(5), fixture.taskOptions());
+    await positions(fixture.bus).delete(positionKey(CLUSTER));
+    await runDeltaTask(deltaTask(5), fixture.taskOptions());
+    const recovered = await positions(fixture.bus).get(positionKey(CLUSTER));
+    expect([recovered?.value.deltaKey]).toEqual([...(await fixture.deltas()).keys()]);
+  });
+
   it('is not recovered from deltas behind a gap', async () => {
     await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
     await writeEvents(fixture.bus, 4);

@@ -181,7 +181,7 @@ async function uploadOnePass(
       const sequence = coveredSequence(position.sequence, { cutSequence, lastSequence, isAllKnown });
       if (sequence === undefined) return 'done';
       // This also recreates the entry after NATS has lost its data, which nothing else does for an idle cluster.
-      await savePosition(cluster, { position: { ...position, sequence }, clusterId, entryVersion }, options);
+      await savePosition(cluster, { position: { ...position, sequence }, clusterId, deltaKey, entryVersion }, options);
     }
     return 'done';
   } catch (error) {

@@ -10,31 +10,40 @@ import {
 } from '@etcd-ops/core';
 import type { CutPosition } from './delta-cutter.ts';
 
+interface Source {
+  bus: Bus;
+  store: ObjectStore;
+  cluster: string;
+  signal: AbortSignal;
+}
+
 /**
  * Derives the revision after which the next delta begins, when NATS has no record of how far uploads have got. Normally that is the
  * repository's newest revision (`head`). However, a full snapshot may be newer than the last delta. If the event stream still has the
  * revisions between the two, they are uploaded too, because the snapshot may not contain them.
  *
- * Returns undefined if the upload must begin at the stream's start event, which marks where capture began. The result's `sequence` is 0,
+ * The position is undefined if the upload must begin at the stream's start event, which marks where capture began. Its `sequence` is 0,
  * because no message of the stream is known to be uploaded.
  */
-export async function positionFromRepository({
-  bus,
-  store,
-  cluster,
-  signal,
-}: {
-  bus: Bus;
-  store: ObjectStore;
-  cluster: string;
-  signal: AbortSignal;
-}): Promise<CutPosition | undefined> {
+export async function positionFromRepository(
+  source: Source,
+): Promise<{ position: CutPosition | undefined; deltaKey?: string | undefined }> {
+  const { store, cluster, signal } = source;
   const inventory = await readInventory(await withFreshEnd(store, cluster, signal), cluster, { signal });
   const head = await readInventoryHead(store, inventory, { signal });
-  if (head === undefined) return undefined;
+  if (head === undefined) return { position: undefined };
   const deltas = inventory.timelines.find(({ timeline }) => timeline === head.timeline)?.deltas ?? [];
-  const atHead = { timeline: head.timeline, revision: head.revision, digest: head.digest, sequence: 0 };
   const newestDelta = deltaWithLastRevision(deltas);
+  // The key dates the position. Without it, backups that end long ago would look as recent as the record in NATS.
+  return { position: await resumePosition(head, newestDelta, source), deltaKey: newestDelta?.key };
+}
+
+async function resumePosition(
+  head: RepositoryHead,
+  newestDelta: DeltaEntry | undefined,
+  { bus, store, cluster, signal }: Source,
+): Promise<CutPosition | undefined> {
+  const atHead = { timeline: head.timeline, revision: head.revision, digest: head.digest, sequence: 0 };
   if (newestDelta !== undefined && newestDelta.last >= head.revision) return atHead;
   const { first: firstEvent } = await connectStream(bus, cluster, head, { signal });
   // A start event records the revision after which capture began. If the stream has no start event, its changes are used from the first

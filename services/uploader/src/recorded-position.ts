@@ -22,7 +22,7 @@ export async function readPosition(
 ): Promise<RecordedPosition> {
   const entry = await positions(bus).get(positionKey(cluster));
   if (entry === undefined) {
-    return { position: await positionFromRepository({ bus, store, cluster, signal }), entryVersion: undefined };
+    return { ...(await positionFromRepository({ bus, store, cluster, signal })), entryVersion: undefined };
   }
   const { timeline, revision, digest, sequence, clusterId, deltaKey } = entry.value;
   return {

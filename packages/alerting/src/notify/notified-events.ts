@@ -134,7 +134,10 @@ function eventOfStart(
       en: `${en} etcd had compacted up to revision ${compacted}.`,
       zh: `${zh}etcd 已压缩至 revision ${compacted}。`,
     };
-    const problem: HealthProblem = { id: 'gap', facts: { count: 1, after: after ?? 0, before: revision, endedAt: base.at } };
+    const problem: HealthProblem = {
+      id: 'gap',
+      facts: { count: 1, after: after ?? 0, before: revision, endedAt: base.at },
+    };
     return [{ ...base, id, what: 'gap', text: compacted === undefined ? { en, zh } : withCompaction, problem }];
   }
   if (cause !== 'fork') return [];

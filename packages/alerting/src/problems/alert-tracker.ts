@@ -98,7 +98,8 @@ export class AlertTracker {
     const [previous, firingAlert] = [this.#active.get(key), this.#firing.get(key)];
     // An alert fires only after its problem has lasted for some time. Restart that wait if the problem has become more or less severe than
     // its alert reported.
-    const impactTrend = (one: Scope): number => (firingAlert ? Math.sign(compareScopes(one, alertScope(firingAlert))) : 0);
+    const impactTrend = (one: Scope): number =>
+      firingAlert ? Math.sign(compareScopes(one, alertScope(firingAlert))) : 0;
     // Also restart the wait if different members are affected, because a rolling restart takes down one member after the other.
     const isUnchanged =
       previous?.scope.extent.join() === scope.extent.join() && impactTrend(previous.scope) === impactTrend(scope);

@@ -184,7 +184,9 @@ export class Announcer {
       const firesWithGroup = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
       if (!(isLast || reportedChannels.length > 0 || firesWithGroup || isDueToFire(active))) continue;
       // Skip an alert if the alert for its cause is already firing. Another sending process may have logged that alert just now.
-      const isInhibited = causes.some((cause) => isFiring(alerts.get(cause)) && inhibits(alerts.get(cause)!, active.scope));
+      const isInhibited = causes.some(
+        (cause) => isFiring(alerts.get(cause)) && inhibits(alerts.get(cause)!, active.scope),
+      );
       if (reportedChannels.length === 0 && isInhibited) continue;
       fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reportedChannels] });
     }

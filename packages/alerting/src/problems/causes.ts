@@ -68,7 +68,10 @@ export function extentOf(problem: HealthProblem): string[] {
 }
 
 /** Returns whether the alert of a cause may stand in for that of its consequence. A warning never mutes a page. */
-export function inhibits(cause: Pick<JudgedProblem, 'severity'>, consequence: Pick<JudgedProblem, 'severity'>): boolean {
+export function inhibits(
+  cause: Pick<JudgedProblem, 'severity'>,
+  consequence: Pick<JudgedProblem, 'severity'>,
+): boolean {
   return cause.severity === 'critical' || consequence.severity === 'warning';
 }
 

@@ -8,7 +8,7 @@ import { noDaemonSurvey, type Survey } from './survey.ts';
 const at = '2026-11-20T06:00:00Z';
 const well = soundReport(Date.parse(at));
 const { etcd, ...started } = well.capture!;
-const { repository: _, ...unread } = well;
+const { repository: _reading, ...unread } = well;
 const IDS = ['member-down', 'backup-fails', 'gap'];
 
 const observe = (reports: ClusterReport[]) =>

@@ -20,7 +20,10 @@ export function isNewestTimelineRestored({ timelines }: Pick<Inventory, 'timelin
     .slice(0, -1)
     .flatMap((timeline) => indexedFulls(timeline).map((full) => ({ full, restoredAt: restoredAt(timeline, full) })));
   const origin = forkOriginOf(newest);
-  const startsAt = Math.min(firstSeen(newest), origin === undefined || origin.isLowerBound ? Infinity : origin.startsAt);
+  const startsAt = Math.min(
+    firstSeen(newest),
+    origin === undefined || origin.isLowerBound ? Infinity : origin.startsAt,
+  );
   return indexedFulls(newest).some((full) => {
     const lower = earlier.filter((one) => one.full.revision <= full.revision);
     const leads = lower

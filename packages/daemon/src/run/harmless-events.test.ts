@@ -85,7 +85,8 @@ class Site {
       const healths = [...clusters.values()].map((facts) => judgeCluster({ ...facts, fleetProblems }, options));
       const { verdict, problems } = judgeFleet(fleetProblems, healths, options);
       // The events may also leave no host running for longer than the limit.
-      const unrenewedMs = this.#nowMs - Math.max(...this.#objects.values().map(({ modifiedAtMs }) => modifiedAtMs));
+      const unrenewedMs =
+        this.#nowMs - Math.max(...Array.from(this.#objects.values(), ({ modifiedAtMs }) => modifiedAtMs));
       if (verdict === 'critical' && (unrenewedMs < LIMIT_MS || !this.#canStart)) {
         this.findings.push(`${host.name} pages: ${problems[0]?.id}`);
       }

@@ -70,12 +70,12 @@ const RULES: Readonly<Partial<Record<ProblemId, RuleWithOverrides>>> = {
   'no-daemon': { delayMs: 45_000 },
   // After an outage of all hosts, the record of every standby daemon has expired. The delay gives the standbys time to boot, in any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT_MS, causes: ['member-down'] },
-  'machine-unable': { per: 'host', },
+  'machine-unable': { per: 'host' },
   'lease-refused': { causes: ['storing'] },
   'repository-disputed': { delayMs: OUTAGE_MS },
   // `judgeNodes` reports the problem only after `NATS_NODE_MS`, so the whole delay is that of a reboot.
   'nats-degraded': { per: 'node', delayMs: REBOOT_MS - NATS_NODE_MS },
-  'service-missing': { per: 'service', },
+  'service-missing': { per: 'service' },
   'services-unknown': { delayMs: REBOOT_MS },
   'repository-gone': { delayMs: OUTAGE_MS, group: 'storing' },
   'not-captured': {
@@ -97,19 +97,19 @@ const RULES: Readonly<Partial<Record<ProblemId, RuleWithOverrides>>> = {
     on: { outage: { delayMs: 10 * MINUTE_MS }, store: { delayMs: 3 * MINUTE_MS, causes: ['storing'] } },
   },
   'no-answer': { causes: [NO_WATCHER] },
-  'mirror-differs': { per: 'mirror', },
+  'mirror-differs': { per: 'mirror' },
   'first-backup': { delayMs: 4 * MINUTE_MS, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
 
   // The result of a repository scan is cached for a minute, so the alert fires only after two failed scans in a row.
   'store-unreadable': { delayMs: 90_000, group: 'storing' },
   'proof-failed': { delayMs: AFTER_EVENT_MS },
-  gap: { extent: 'after', },
+  gap: { extent: 'after' },
   // The delay gives NTP time to correct a clock after a boot or a clock jump.
   'clocks-differ': { delayMs: 10 * MINUTE_MS },
   // After NTP has corrected a fast clock, the future dates soon become past dates. S3 accepts a clock error of at most 15 minutes.
   'future-dates': { delayMs: 15 * MINUTE_MS },
 
-  'cluster-forgotten': { per: 'name', },
+  'cluster-forgotten': { per: 'name' },
   'apply-failed': { extent: 'since', delayMs: 0 },
 
   'invariant-broken': { per: 'invariant', causes: [...UNCAPTURED, 'storing'] },
@@ -121,18 +121,18 @@ const RULES: Readonly<Partial<Record<ProblemId, RuleWithOverrides>>> = {
   // The delay leaves time to edit and restart the hosts one after another.
   'standby-differs': { per: 'host', delayMs: 30 * MINUTE_MS },
   'restart-needed': { delayMs: 30 * MINUTE_MS },
-  'recipients-differ': { per: 'host', },
+  'recipients-differ': { per: 'host' },
 
   'changes-dropped': { per: 'host', delayMs: 0 },
   'nats-set-aside': { per: 'host', delayMs: 0 },
-  'state-not-moved': { per: 'host', },
+  'state-not-moved': { per: 'host' },
   'disk-full': { group: 'disk', per: 'host', delayMs: 10_000 },
-  'disk-low': { group: 'disk', per: 'host', },
+  'disk-low': { group: 'disk', per: 'host' },
   // The alert is delayed, because a running defragmentation uses extra disk space only temporarily.
   'etcd-disk-low': { per: 'host', delayMs: 3 * MINUTE_MS },
 
-  'copy-late': { per: 'destination', },
-  'mirror-silent': { per: 'mirror', },
+  'copy-late': { per: 'destination' },
+  'mirror-silent': { per: 'mirror' },
 };
 
 /**

@@ -25,14 +25,14 @@ export interface GapFacts {
 }
 
 const CHECK_KIND = problemKind<CheckFailure>({
-    page: CHECK_PAGE,
-    describe: ({ check, message, remedy }) => ({
-      message,
-      advice: remedy,
-      lead: { en: 'Then check again:', zh: '然后重新检查：' },
-      command: check.startsWith('recovery.') ? ['check', '--recovery'] : ['check'],
-    }),
-  });
+  page: CHECK_PAGE,
+  describe: ({ check, message, remedy }) => ({
+    message,
+    advice: remedy,
+    lead: { en: 'Then check again:', zh: '然后重新检查：' },
+    command: check.startsWith('recovery.') ? ['check', '--recovery'] : ['check'],
+  }),
+});
 
 /** The problems of the stored backups. */
 export const REPOSITORY_PROBLEMS = {

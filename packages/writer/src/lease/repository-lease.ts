@@ -42,7 +42,17 @@ export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 /** The fields of a writer record that describe the writer and the cluster. `RepositoryLease` sets the other fields. */
 export type WriterFacts = Omit<
   WriterRecord,
-  'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former' | 'earlier' | 'position'
+  | 'version'
+  | 'kind'
+  | 'state'
+  | 'since'
+  | 'ttlMs'
+  | 'graceMs'
+  | 'firstTimeline'
+  | 'skew'
+  | 'former'
+  | 'earlier'
+  | 'position'
 >;
 
 export interface RepositoryLeaseOptions {

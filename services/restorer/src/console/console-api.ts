@@ -103,7 +103,10 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     if (change.kind === 'removed') repositories.remove(change.spec.name);
   });
   stop.addEventListener('abort', unsubscribe, { once: true });
-  const fleet = new FleetReader(context, () => context.clusters.all(), alarms, { repositories, leases: new LeaseReadings(context) });
+  const fleet = new FleetReader(context, () => context.clusters.all(), alarms, {
+    repositories,
+    leases: new LeaseReadings(context),
+  });
   void fleet.reconcile(stop);
   const applyReview = new ApplyReview(context, stop);
   const natsNodes = new NodeWatch();

@@ -46,7 +46,9 @@ export class LeaseReadings {
   /** Reads one lease. After a failure, the previous result stays. It never rejects. */
   async #read(cluster: string, state: LeaseState): Promise<void> {
     const { bus, clusters, openStore } = this.#context;
-    const changedMs = await clusterSpecs(bus).changedMs(clusterKey(cluster)).catch(() => undefined);
+    const changedMs = await clusterSpecs(bus)
+      .changedMs(clusterKey(cluster))
+      .catch(() => undefined);
     if (changedMs !== undefined) state.fields.registeredAt = new Date(changedMs).toISOString();
     state.readMs = monotonicMs();
     try {
