@@ -255,7 +255,7 @@ describe('a position that was lost', skipFor(missingServers()), () => {
     await positions(fixture.bus).delete(positionKey(CLUSTER));
     await runDeltaTask(deltaTask(5), fixture.taskOptions());
     const recovered = await positions(fixture.bus).get(positionKey(CLUSTER));
-    expect([recovered?.value.deltaKey]).toEqual([...(await fixture.deltas()).keys()]);
+    expect(recovered?.value.deltaKey).toBe([...(await fixture.deltas()).keys()].at(-1)!);
   });
 
   it('is not recovered from deltas behind a gap', async () => {

@@ -77,14 +77,17 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
       const fleet = new Fleet({ bus, watcher, renewMs: settings.ownerRenewMs, clock, logger });
       // This set is updated incrementally, because it is read at every renewal of every cluster.
       const capturedClusterNames = new Set<string>();
-      const stopCounting = clusters.subscribe(({ kind, spec }) => {
-        capturedClusterNames[kind !== 'removed' && isCaptured(spec) ? 'add' : 'delete'](spec.name);
-      });
       const share = new FairShare({
         clusters: () => capturedClusterNames.size,
         watchers: () => fleet.size,
         yieldPauseMs: YIELD_PAUSE_MS,
         unownedMsMax: UNOWNED_MS_MAX,
+      });
+      const stopCounting = clusters.subscribe(({ kind, spec }) => {
+        const isCounted = kind !== 'removed' && isCaptured(spec);
+        capturedClusterNames[isCounted ? 'add' : 'delete'](spec.name);
+        // The capture takes time to stop. Meanwhile the cluster would look like a surplus, and another one would be released.
+        if (!isCounted) share.released(spec.name);
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const budget = new MemoryBudget({ limitBytes: context.memoryBytes, clusterCount: () => captures.size });

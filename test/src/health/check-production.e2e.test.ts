@@ -46,7 +46,7 @@ describe('`check` and the console, where the daemons have no private key', skipF
   test('all is well from each shell, and an encrypted full logs no warning', async () => {
     await production.runTask('full');
     for (const shell of ['active', 'standby', 'workstation'] as const) {
-      expect(await check(shell, '--fail-on-critical'), shell).toMatchObject({ problems: [], exitCode: 0 });
+      expect(await check(shell), shell).toMatchObject({ problems: [], exitCode: 0 });
     }
     expect(production.host('active').log()).not.toContain('"event":"edge-');
   });
@@ -83,12 +83,12 @@ describe('`check` and the console, where the daemons have no private key', skipF
     expect(production.host('active').log()).not.toContain('VERIFY:');
   });
 
-  test('a stopped daemon fails the check only with --fail-on-critical; with the key, it proves at once', async () => {
+  test('a daemon that has just stopped is only a warning; with the key, it proves at once', async () => {
     await production.store.delete((await chainProofs()).map(({ key }) => key));
     await production.runTask('verify');
     for (const host of production.hosts.toReversed()) await host.daemon.stop();
     expect(await check('workstation')).toMatchObject({ ids: ['no-daemon', 'nothing-proven'], exitCode: 0 });
-    expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(8);
+    expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(0);
     const stateDir = production.scratch.file('standby-state');
     const readMessage = async () => (await check('workstation', '--state-dir', stateDir)).problems[0]!.message;
     expect(await readMessage()).toMatch(/^The daemon on \S+ has stopped/);

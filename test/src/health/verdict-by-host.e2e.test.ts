@@ -54,6 +54,8 @@ describe('the verdict on each host', skipFor(missingProduction() ?? missingBrows
     eventually(async () => expect(await verdictAt(host)).toMatchObject(expected), WAIT);
   const untilHeadline = (shown: Page, name: RegExp) =>
     shown.getByRole('heading', { level: 1, name }).waitFor({ timeout: WAIT.timeoutMs });
+  const untilWarning = (shown: Page, text: RegExp) =>
+    shown.getByRole('list', { name: 'Problems' }).getByText(text).waitFor({ timeout: WAIT.timeoutMs });
 
   /** Expects that the text of `status` has one error, and guesses nothing about a daemon. */
   async function expectOnly(shell: UserShell, error: RegExp, exitCode: number, flags: string[] = []): Promise<void> {
@@ -101,7 +103,7 @@ describe('the verdict on each host', skipFor(missingProduction() ?? missingBrows
     const flags = ['--cluster-name', 'prod', '--state-dir', stateDir];
     expect(await statusAt(shells.workstation, ...flags)).toBe('0');
     await utimes(join(stateDir, 'nats.json'), 0, 0);
-    expect(await statusAt(shells.workstation, ...flags)).toBe('10 standby-down');
+    expect(await statusAt(shells.workstation, ...flags)).toBe('0 standby-down');
   });
 
   test('a store that denies access is the only problem, until it is readable again', async () => {
@@ -113,9 +115,9 @@ describe('the verdict on each host', skipFor(missingProduction() ?? missingBrows
       for (const host of HOSTS) {
         expect(await statusAt(shells[host], '--cluster-name', 'prod')).toBe('9 store-unreadable');
         await expectOnly(shells[host], /STORE_DENIED/g, 9, ['--cluster-name', 'prod']);
-        await untilVerdict(host, { verdict: 'critical', problems: [{ id: 'store-unreadable' }] });
+        await untilVerdict(host, { verdict: 'warning', problems: [{ id: 'store-unreadable' }] });
       }
-      await untilHeadline(page, /^The backups cannot be read from here/);
+      await untilWarning(page, /^The backups cannot be read from here/);
       expect(await page.getByText(/STORE_DENIED/).count()).toBe(1);
     } finally {
       site.s3.server.policy = policy;
@@ -135,7 +137,7 @@ describe('the verdict on each host', skipFor(missingProduction() ?? missingBrows
       seen.push(status, verdict);
       isChanging = /^\d+ daemon-changing$/.test(status);
     }
-    const allowed = ['10 daemon-changing', '0 daemon-changing', '0', 'warning', 'well', 'unchecked'];
+    const allowed = ['0 daemon-changing', '0', 'warning', 'well', 'unknown'];
     expect(seen.filter((one) => !allowed.includes(one))).toEqual([]);
     await first.restartDaemon();
     await untilVerdict('standby', { verdict: 'well' });
@@ -144,17 +146,17 @@ describe('the verdict on each host', skipFor(missingProduction() ?? missingBrows
     await checkPage(former, 'after-handover');
   });
 
-  test('when all daemons have stopped, each host says so at once', async () => {
+  test('when all daemons have stopped, each host warns at once', async () => {
     const page = await consoles.standby.open(browser, '#/timeline');
     for (const host of site.hosts.slice(0, 2)) await host.daemon.stop();
     expect(await readStandbys(site.store, 'prod')).toMatchObject([{ canCapture: false }]);
     for (const host of HOSTS) {
-      expect(await statusAt(shells[host])).toBe('10 no-daemon');
-      await untilVerdict(host, { verdict: 'critical', problems: [{ id: 'no-daemon' }] });
+      expect(await statusAt(shells[host])).toBe('0 no-daemon');
+      await untilVerdict(host, { verdict: 'warning', problems: [{ id: 'no-daemon' }] });
     }
     const { stdout, stderr } = await shells.workstation.run(['status']);
     expect(stdout).toContain(`The daemon on ${hostname()} has stopped`);
     expect(stdout + stderr).not.toContain('this host');
-    await untilHeadline(page, /^No daemon responds/);
+    await untilWarning(page, /^No daemon responds/);
   });
 });

@@ -7,7 +7,7 @@ import { configOf } from '../init/init-machines.ts';
 
 const NO_CERTIFICATES =
   /This machine has no certificates for etcd[^]*on an etcd host, or pass --cacert, --cert and --key/;
-const CHECK = ['check', '--max-age', '25h', '--fail-on-critical'];
+const CHECK = ['check', '--max-age', '25h'];
 
 describe("a workstation without etcd's certificates", skipFor(missingServers()), () => {
   let shell: UserShell;
@@ -55,7 +55,7 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
       expect(exitCode, stdout + stderr).toBe(0);
       expect(stdout).toMatch(NO_CERTIFICATES);
       expect(stdout.match(/certificate/g)).toHaveLength(1);
-      expect(stdout).toMatch(/not checked +whether etcd has a quorum/);
+      expect(stdout).toMatch(/unknown +whether etcd works/);
       expect(stdout).not.toMatch(/CRITICAL|FAIL/);
     }
     expect((await shell.run(['check', '--max-age', '1ms'])).exitCode).toBe(6);

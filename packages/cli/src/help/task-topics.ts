@@ -171,8 +171,8 @@ export const TASK_TOPICS = {
     forms: [
       {
         command: 'cron, Nagios',
-        en: 'Run `etcd-ops check --max-age 25h --fail-on-critical`, and alert unless its exit code is 0.',
-        zh: '运行 `etcd-ops check --max-age 25h --fail-on-critical`，退出码不为 0 时告警。',
+        en: 'Run `etcd-ops check --max-age 25h`, and alert unless its exit code is 0.',
+        zh: '运行 `etcd-ops check --max-age 25h`，退出码不为 0 时告警。',
       },
       {
         command: 'Prometheus',

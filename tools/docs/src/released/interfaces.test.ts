@@ -2,12 +2,13 @@ import { expect, test } from 'vitest';
 import { readDeclarations } from './declarations.ts';
 import { findBreaks, listInterfaces } from './interfaces.ts';
 import { readRecorded, recordedReleases } from './recorded-interfaces.ts';
-import { RETIRED_FIELDS } from './retired-fields.ts';
+import { RETIRED_FIELDS, RETIRED_RECORDS } from './retired-fields.ts';
 
 const today = listInterfaces(await readDeclarations());
 
 test.each(recordedReleases())('messages, subjects, routes, variables, events and metrics of %s stay', (release) => {
-  const isRetired = (one: string): boolean => RETIRED_FIELDS.some((field) => one.endsWith(`answer lost ${field}`));
+  const isRetired = (one: string): boolean =>
+    RETIRED_RECORDS.includes(one) || RETIRED_FIELDS.some((field) => one.endsWith(`answer lost ${field}`));
   expect(findBreaks(readRecorded(release), today).filter((one) => !isRetired(one))).toEqual([]);
 });
 

@@ -1,5 +1,10 @@
 /** The optional fields and the values that reported a condition that no longer occurs. A program that reads one of them finds it absent, as it had to expect. */
 export const RETIRED_FIELDS = [
   'staleWatches',
+  'clusters[].startedAt',
+  'clusters[].owner.startedAt',
   ...['backups-well', 'behind', 'lacks-newest', 'quota-unknown', 'unchecked'].map((value) => `verdict=${value}`),
 ];
+
+/** The records that only the services exchanged, and that every version treats as optional. */
+export const RETIRED_RECORDS = ['message Owner lost startedAt', 'message Capture start is gone'];
