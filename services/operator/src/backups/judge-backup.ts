@@ -109,8 +109,8 @@ function isFirstBackup({ failures, last, durable }: ClusterReport, { verdict, pr
 
 /** Returns the condition Healthy. `cause` is the first problem, or else the reason why a good verdict may be outdated. */
 function healthOf({ verdict, outcomes }: Health, cause: Omit<Finding, 'status'> | undefined): Finding {
-  if (cause !== undefined)
-    return { ...cause, status: verdict === 'good' || verdict === 'unknown' ? 'Unknown' : 'False' };
+  const hasProblem = verdict === 'warning' || verdict === 'critical';
+  if (cause !== undefined) return { ...cause, status: hasProblem ? 'False' : 'Unknown' };
   if (verdict !== 'good') return noEvidence(outcomes);
   return {
     status: 'True',
@@ -132,8 +132,9 @@ function readinessOf(
     const cause = problems.find(isCause);
     return { status: 'False', reason: cause === undefined ? 'NotStored' : readyReasonOf(cause), message };
   }
-  if (problems.some(({ id }) => id === 'store-unreadable'))
+  if (problems.some(({ id }) => id === 'store-unreadable')) {
     return { status: 'Unknown', reason: 'StoreUnreadable', message };
+  }
   if (outcomes.current === 'unknown') return noEvidence(outcomes);
   const notable = unexplained.find((one) => isCritical(one) || kindOf(one.id).state !== undefined);
   const reason = notable === undefined ? (task?.reason ?? 'Current') : readyReasonOf(notable);

@@ -134,7 +134,11 @@ export function ClusterPage(props: {
           <Settings cluster={cluster} />
         </div>
       )}
-      {verdict !== undefined && <OutcomeList outcomes={health.outcomes} />}
+      {verdict !== undefined && (
+        <div className="cluster-facts">
+          <OutcomeList outcomes={health.outcomes} />
+        </div>
+      )}
     </main>
   );
 }

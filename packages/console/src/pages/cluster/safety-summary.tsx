@@ -39,7 +39,8 @@ export function Verdict(props: {
   const unknown = OUTCOME_IDS.filter((id) => health.outcomes[id] === 'unknown');
   const isOnlyEtcdUnknown = health.verdict === 'unknown' && unknown.join() === 'etcd';
   const title = isOnlyEtcdUnknown ? texts.onlyEtcdUnknown : texts.verdicts(warnings)[health.verdict];
-  const clauses = isAsking || isOnlyEtcdUnknown ? [] : unknown.map((id) => OUTCOME_TEXTS[id][language]);
+  const isSaidByTitle = isOnlyEtcdUnknown || unknown.length === OUTCOME_IDS.length;
+  const clauses = isSaidByTitle ? [] : unknown.map((id) => OUTCOME_TEXTS[id][language]);
   const note = props.note ?? (clauses.length === 0 ? undefined : texts.notChecked(clauses));
   return (
     <div className={`verdict ${level}`}>

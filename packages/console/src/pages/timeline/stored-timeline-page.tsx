@@ -60,7 +60,11 @@ export function StoredTimelinePage(props: {
           isFailureShown={timelineQuery.error !== null || isStoreReported}
         />
       )}
-      {verdict?.outcomes !== undefined && <OutcomeList outcomes={outcomes} />}
+      {verdict?.outcomes !== undefined && (
+        <div className="cluster-facts">
+          <OutcomeList outcomes={outcomes} />
+        </div>
+      )}
     </main>
   );
 }
