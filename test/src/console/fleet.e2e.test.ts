@@ -277,6 +277,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await confirm.click();
     await eventually(async () => (await deletionOf()) === undefined, WAIT);
     await page.getByRole('heading', { level: 1, name: /^All is well/ }).waitFor();
+    expect(await page.getByRole('region', { name: 'Checks' }).getByText('OK', { exact: true }).count()).toBe(4);
     expect((await pins()).map(({ id }) => id)).toEqual(others);
     expect((await ui.ask<{ actions: object[] }>('audit')).actions).toContainEqual(
       expect.objectContaining({ about: { pin: pin.id }, outcome: 'ok' }),

@@ -1,7 +1,7 @@
 import { verdictOfCheck } from '@etcd-ops/actions/check';
 import { NotificationLog, ProblemMonitor, SurveyJudge, surveyServices, type Survey } from '@etcd-ops/alerting';
 import { apiSubject, connectBus, type FleetAnswer } from '@etcd-ops/bus';
-import { toListed, withOutdated, LEVEL_NAMES } from '@etcd-ops/console/shown-health';
+import { toListed, withOutdated, LEVEL_NAMES } from '@etcd-ops/console/cluster';
 import { describeClusters, describeDetails, describeInstallation } from '@etcd-ops/gateway';
 import { findFleetProblems, judgeCluster, judgeFleet, type Health } from '@etcd-ops/health';
 import { backupStatus } from '@etcd-ops/operator';

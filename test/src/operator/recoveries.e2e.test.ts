@@ -66,7 +66,10 @@ describe('an EtcdBackup after a restore', skipFor(missing), () => {
     await node.startMembers();
     await untilUnhealthy('shop', `"to":{"timeline":1,"revision":${revision}}`);
 
-    expect((await restore('shop', node)).plan).toMatchObject({ timeline: 1, revision });
+    expect(await restore('shop', node)).toMatchObject({
+      plan: { timeline: 1, revision },
+      stoppedAt: expect.any(String),
+    });
     expect(await node.get('/orders/last')).toBe('paid');
     await expectHealthyBackup(chart, 'shop', await node.put('/orders/next', 'paid'));
     await retire('shop', node);

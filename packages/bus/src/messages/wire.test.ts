@@ -87,7 +87,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: '23ec3d6a9c495f6d' },
-  'status-answer': { schema: statusAnswerSchema, hash: '028b46a2a96ba3b9' },
+  'status-answer': { schema: statusAnswerSchema, hash: '159f94688960bf7c' },
   'status-request': { schema: statusRequestSchema, hash: 'f50b9acd7a8d14bb' },
   task: { schema: taskSchema, hash: '5c44cea3bffc2eb7' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },

@@ -143,7 +143,7 @@ function readinessOf(
 
 /** Returns whether etcd has restarted without its data. The newest backups are then those of an emptied etcd. */
 function isOpenLoss({ facts }: HealthProblem): boolean {
-  return 'isOpen' in facts && facts.isOpen === true;
+  return 'isOpen' in facts && facts.isOpen;
 }
 
 /** Related problems share a reason of Ready. For example, an unreachable etcd is `NotCaptured`. */
