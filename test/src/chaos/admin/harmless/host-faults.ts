@@ -32,7 +32,8 @@ export const HOST_FAULTS = {
     repair: ({ hosts }) =>
       Promise.all(hosts.filter(({ isMemberDown }) => isMemberDown).map((host) => host.startMember())),
     clusters: ['prod'],
-    warnsMs: { ...limitsOn(ACTIVE, OUTAGE_MS), [WEBHOOK]: OUTAGE_MS },
+    // The daemon counts from its next query of the members, which may be ten seconds away.
+    warnsMs: { ...limitsOn(ACTIVE, OUTAGE_MS), [WEBHOOK]: OUTAGE_MS + 10_000 },
   },
   'delta-is-deleted': loss((s3) => s3.bucket.remove(newest(s3, /^prod\/.*\/delta\//, 3))),
   'full-is-cut': loss((s3) => {

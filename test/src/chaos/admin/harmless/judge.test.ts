@@ -221,6 +221,15 @@ describe('the warning after a real fault', () => {
     expect(judgeAll(answers)).toEqual([expect.stringContaining('it does not warn of the fault of prod')]);
   });
 
+  test('may clear again if the daemon repairs the damage, but must not be late', () => {
+    const brief = { duties: duties.map((duty) => ({ ...duty, isBrief: true })) };
+    const judgeBrief = (...answers: Answer[]): string[] => judgeAnswers(evidenceOf(story, answers, brief));
+    expect(judgeBrief(answerAt(10, [WARNING]), answerAt(20))).toEqual([]);
+    expect(judgeBrief(answerAt(10), answerAt(20), answerAt(30, [WARNING]))).toEqual([
+      expect.stringContaining('does not warn'),
+    ]);
+  });
+
   test('does not pass without an answer after the limit', () => {
     expect(judgeAll([answerAt(10, [WARNING])])).toEqual(['it gave no answer about prod after its limit of 20 s']);
   });

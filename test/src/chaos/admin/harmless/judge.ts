@@ -6,7 +6,7 @@
  * 2. No false all-clear: backups that are behind, or an etcd that takes no writes, are not called good.
  * 3. No warning, unknown outcome or failed test outlives its cause.
  * 4. Every observer pages within a minute after the limit.
- * 5. After a real fault, every observer that can see it warns, in all answers from its deadline on.
+ * 5. After a real fault, every observer that can see it warns, in all answers from its deadline until the repair.
  * 6. Every observer answers during every act. A probe that could not run is no answer, and fails the round.
  */
 import { BEHIND_MS, DEFAULT_LIMIT_MS, LEASE_MS, LIMIT_MS, QUIET_MS, RENEWAL_MS } from './limits.ts';
@@ -76,6 +76,8 @@ export interface Duty extends Period {
   observer: string;
   cluster: string;
   limitMs: number;
+  /** The fault ends by itself, so the warning may have cleared again. */
+  isBrief?: boolean | undefined;
 }
 
 export interface Evidence {
@@ -127,8 +129,7 @@ export function summarizeAnswers({ observers, answers, moments, acts, duties }: 
       .map((duty) => {
         const concerned = own.filter((answer) => isAbout(answer, duty.cluster) && overlaps(answer, duty));
         const since = (says: (report: Report) => boolean): string => {
-          const during = concerned.filter(({ untilMs }) => untilMs <= duty.untilMs);
-          const first = during[during.findLastIndex((answer) => !reportsOn(answer, duty.cluster).some(says)) + 1];
+          const first = concerned.find((answer) => reportsOn(answer, duty.cluster).some(says));
           return first === undefined ? 'never' : `from ${seconds(Math.max(0, first.fromMs - duty.fromMs))}`;
         };
         const pages = since(({ level }) => level === 'critical');
@@ -214,12 +215,16 @@ function mustBePaged(truth: Truth, { alerts, lacks }: Sight): OutcomeId[] {
   return mustBeCritical(truth, limitMs).filter((outcome) => outcome !== lacks);
 }
 
-function findLateWarning({ cluster, fromMs, untilMs, limitMs }: Duty, answers: readonly Answer[]): string[] {
+function findLateWarning(duty: Duty, answers: readonly Answer[]): string[] {
+  const { cluster, fromMs, untilMs, limitMs, isBrief } = duty;
   const due = answers.filter(
     (one) => isAbout(one, cluster) && one.fromMs >= fromMs + limitMs && one.untilMs <= untilMs,
   );
   if (due.length === 0) return [`gave no answer about ${cluster} after its limit of ${seconds(limitMs)}`];
-  const silent = due.find((answer) => !reportsOn(answer, cluster).some(isWarning));
+  const warns = (answer: Answer): boolean => isAbout(answer, cluster) && reportsOn(answer, cluster).some(isWarning);
+  if (isBrief === true && answers.some((one) => overlaps(one, { fromMs, untilMs: due[0]!.fromMs }) && warns(one)))
+    return [];
+  const silent = due.find((answer) => !warns(answer));
   if (silent === undefined) return [];
   const when = `${seconds(silent.fromMs - fromMs)} after it, with a limit of ${seconds(limitMs)}`;
   return [`does not warn of the fault of ${cluster} ${when}. It says: ${describeReports(silent.reports)}`];

@@ -98,10 +98,10 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
 
 /** Causes a fault, and waits until each observer has been asked after its warning and its page were due. */
 async function playFault<On>(fault: Fault<On>, stage: On, survey: Survey): Promise<Duty[]> {
-  const { clusters, warnsMs } = fault;
+  const { clusters, warnsMs, isRepairedByDaemon: isBrief } = fault;
   await fault.strike(stage);
   const fromMs = Date.now();
-  if (fault.isRepairedByDaemon !== true) {
+  if (isBrief !== true) {
     const isPageDue = (): boolean =>
       clusters.every((cluster) => mustBeCritical(survey.truthOf(cluster), DEFAULT_LIMIT_MS).length > 0);
     await eventually(isPageDue, { intervalMs: 2_000, timeoutMs: DEFAULT_LIMIT_MS + WAIT.timeoutMs });
@@ -112,6 +112,6 @@ async function playFault<On>(fault: Fault<On>, stage: On, survey: Survey): Promi
   await eventually(() => survey.hasHeard(clusters, dueMs), WAIT);
   const untilMs = Date.now();
   return Object.entries(warnsMs).flatMap(([observer, warnMs]) =>
-    clusters.map((cluster) => ({ observer, cluster, fromMs, untilMs, limitMs: warnMs + MARGIN_MS })),
+    clusters.map((cluster) => ({ observer, cluster, fromMs, untilMs, limitMs: warnMs + MARGIN_MS, isBrief })),
   );
 }

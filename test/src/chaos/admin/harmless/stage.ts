@@ -30,7 +30,7 @@ export interface Fault<On> {
   strike(stage: On): Promise<unknown>;
   /** Ends the fault, after which every warning must clear. Without it, the round ends with the fault. */
   repair?(stage: On): Promise<unknown>;
-  /** The daemon repairs the damage by itself, so the round does not wait for a page. */
+  /** The daemon repairs the damage by itself, so no page is due, and the warning may clear. */
   isRepairedByDaemon?: boolean;
   /** The clusters for which the fault must be reported. */
   clusters: readonly string[];
