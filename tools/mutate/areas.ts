@@ -59,14 +59,16 @@ export const AREAS: Readonly<Record<string, Area>> = {
   losses: {
     files: [
       ...inFolder('packages/core/src', 'repository/lost-state repository/origins operations/moments/trace-origin'),
-      ...inFolder('packages/alerting/src/metrics', 'loss-metrics'),
     ],
     tests: [
       'packages/core/src/repository/lost-state.test.ts',
       'packages/core/src/operations/moments/trace-origin.test.ts',
       'packages/core/src/operations/retention/next-promise.test.ts',
-      'packages/alerting/src/metrics/loss-metrics.test.ts',
     ],
+  },
+  outcomes: {
+    files: inFolder('packages/health/src', 'judge-cluster judge-current outcome-rules lease-facts'),
+    tests: ['packages/health/src/*.test.ts', 'packages/health/src/recovery/*.test.ts'],
   },
   deleting: {
     files: [

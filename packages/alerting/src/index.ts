@@ -10,7 +10,6 @@
  */
 export { createHistoryMetrics, createProblemMetrics } from './metrics/alert-metrics.ts';
 export { noteResult } from './metrics/history-metrics.ts';
-export { LossMetrics } from './metrics/loss-metrics.ts';
 export { requireReceivers } from './notify/check-receivers.ts';
 export { eventsWanted, hasReceiver, notificationsSchema, type Notifications } from './notify/notification-settings.ts';
 export { isPagerDuty } from './notify/pagerduty-events.ts';

@@ -198,7 +198,7 @@ export {
   type JobRequest,
 } from './messages/api/job-api.ts';
 export { type Job } from './messages/tasks/job.ts';
-export { type LastDone } from './messages/tasks/last-done.ts';
+export { lastDoneSchema, type LastDone } from './messages/tasks/last-done.ts';
 export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/api/list-api.ts';
 export { MESSAGES } from './messages/message-list.ts';
 export {
@@ -223,8 +223,8 @@ export {
   type UndeleteRequestOptions,
 } from './messages/api/undelete-api.ts';
 export { recordChange } from './tasks/record-change.ts';
-export { type MirrorReport } from './messages/mirror-report.ts';
-export { type Position } from './messages/position.ts';
+export { mirrorReportSchema, type MirrorReport } from './messages/mirror-report.ts';
+export { positionSchema, type Position } from './messages/position.ts';
 export { readTolerantly, type UnknownField } from './messages/read-tolerantly.ts';
 export { progressSchema, type Progress } from './messages/tasks/progress.ts';
 export {
@@ -252,6 +252,7 @@ export {
 } from './messages/api/snapshot-api.ts';
 export {
   oldRestoresSchema,
+  schedulesSchema,
   statusAnswerSchema,
   statusRequestSchema,
   standingFailureSchema,

@@ -2,7 +2,6 @@ import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
 import type { BackupFacts } from './backups/backup-facts.ts';
-import { clusterState } from './report/cluster-state.ts';
 import type { HealthFacts } from './health-facts.ts';
 import { describeProblem } from './describe-problem.ts';
 import { judgeCluster } from './judge-cluster.ts';
@@ -51,7 +50,7 @@ const onlyFulls = (seconds: number) => ({
   watcher: undefined,
   capture: undefined,
   durable: undefined,
-  last: { full: { at: ago(seconds), ok: true } },
+  last: { full: { at: ago(seconds), ok: true }, gc: { at: ago(1), ok: true } },
   schedules: { ...FINE.schedules, deltaPeriodMs: 0 },
   repository: { at: ago(1), restorable: { timeline: 1, revision: 500, at: ago(seconds) }, problems: [] },
 });
@@ -63,10 +62,10 @@ const seenThroughOne = (verdict: object) =>
     verdict: { quorum: 'yes', equal: 'unknown', room: 'yes', voters: 3, ...verdict },
   });
 
-describe('the state of a cluster', () => {
+describe('the most urgent problem of a report', () => {
   test.for<[string, { [Field in keyof ClusterReport]?: ClusterReport[Field] | undefined }, object]>([
-    ['nothing is wrong', {}, { state: 'fine' }],
-    ['a restore failed, which changed nothing', { failures: [failure('restore', 5)] }, { state: 'fine' }],
+    ['nothing is wrong', {}, { id: 'none' }],
+    ['a restore failed, which changed nothing', { failures: [failure('restore', 5)] }, { id: 'none' }],
     [
       'a majority is silent, whatever else is wrong',
       {
@@ -76,58 +75,68 @@ describe('the state of a cluster', () => {
         }),
         failures: [failure('capture', 300)],
       },
-      { state: 'no-quorum', counts: [1, 3] },
+      { id: 'no-quorum', facts: { answering: 1, voters: 3 } },
     ],
     [
       'members that the watcher cannot reach are not down',
       { capture: capture({ etcd: seenThroughOne({ quorum: 'yes' }) }) },
-      { state: 'fine' },
+      { id: 'none' },
     ],
     [
       'an unknown quorum',
       { capture: capture({ etcd: seenThroughOne({ quorum: 'unknown' }) }) },
-      { state: 'quorum-unknown' },
+      { id: 'quorum-unknown' },
     ],
-    ['a split', { capture: capture({ etcd: etcd({ sides: [['a'], ['b', 'c']] }) }) }, { state: 'corrupt' }],
-    ['members that differ', { capture: capture({ etcd: seenThroughOne({ equal: 'no' }) }) }, { state: 'corrupt' }],
+    ['a split', { capture: capture({ etcd: etcd({ sides: [['a'], ['b', 'c']] }) }) }, { id: 'split' }],
+    ['members that differ', { capture: capture({ etcd: seenThroughOne({ equal: 'no' }) }) }, { id: 'corrupt' }],
     [
       'a learner does not vote',
       { capture: capture({ etcd: etcd({ members: [member('a'), { name: 'l', learner: true }] }) }) },
-      { state: 'fine' },
+      { id: 'member-joining' },
     ],
     [
       'one of three members is silent',
       { capture: capture({ etcd: etcd({ members: [member('a'), member('b'), member('c', false)] }) }) },
-      { state: 'member-down', counts: [2, 3] },
+      { id: 'member-down', facts: { members: ['c'] } },
     ],
-    ['NOSPACE', { capture: capture({ etcd: etcd({ alarms: [{ kind: 'NOSPACE' }] }) }) }, { state: 'refuses-writes' }],
+    [
+      'the hashes of a compaction differ',
+      { last: { ...FINE.last, witness: { at: ago(9), ok: true, isDisagreement: true } } },
+      { id: 'corrupt', severity: 'critical' },
+    ],
+    ['NOSPACE', { capture: capture({ etcd: etcd({ alarms: [{ kind: 'NOSPACE' }] }) }) }, { id: 'refuses-writes' }],
     [
       'CORRUPT comes before NOSPACE',
       { capture: capture({ etcd: etcd({ alarms: [{ kind: 'NOSPACE' }, { kind: 'CORRUPT' }] }) }) },
-      { state: 'corrupt' },
+      { id: 'corrupt' },
     ],
     [
       'the last full lost most keys',
       { last: { full: { at: ago(60), ok: true, lostKeys: { before: 900, now: 3 } } } },
-      { state: 'keys-lost', counts: [3, 900] },
+      { id: 'keys-lost', facts: { keys: 3, keysBefore: 900 } },
     ],
     [
       'the capture fails',
       { capture: capture({ watching: false }), failures: [failure('capture', 2_400)] },
-      { state: 'not-captured', since: ago(2_400), failure: failure('capture', 2_400) },
+      { id: 'not-captured', since: ago(2_400), facts: { failure: failure('capture', 2_400) } },
     ],
-    ['the capture only begins', { capture: capture({ watching: false }) }, { state: 'fine' }],
-    ['the watcher is silent', { capture: capture({ at: ago(7_200) }) }, { state: 'no-answer', since: ago(7_200) }],
+    ['the capture only begins', { capture: capture({ watching: false }) }, { id: 'none' }],
+    ['the watcher is silent', { capture: capture({ at: ago(7_200) }) }, { id: 'no-answer', since: ago(7_200) }],
     [
       'changes wait for the store',
-      { durable: { timeline: 1, revision: 400, at: ago(900) }, failures: [failure('delta', 800)] },
-      { state: 'not-stored', failure: failure('delta', 800) },
+      {
+        durable: { timeline: 1, revision: 400, at: ago(900) },
+        failures: [failure('delta', 800)],
+        lease: { seen: [] },
+        repository: { at: ago(1), problems: [] },
+      },
+      { id: 'not-stored', facts: { failure: failure('delta', 800) } },
     ],
-    ['a full is late, and there are no deltas', onlyFulls(5 * 3_600), { state: 'not-stored', since: ago(5 * 3_600) }],
+    ['a full is late, and there are no deltas', onlyFulls(5 * 3_600), { id: 'not-stored', since: ago(5 * 3_600) }],
     [
       'fulls have failed for hours, and there are no deltas',
       { ...onlyFulls(5 * 3_600), failures: [failure('full', 60)] },
-      { state: 'not-stored', failure: failure('full', 60) },
+      { id: 'not-stored', facts: { failure: failure('full', 60) } },
     ],
     [
       'the last full failed for good, and there are no deltas',
@@ -136,29 +145,29 @@ describe('the state of a cluster', () => {
         last: { full: { at: ago(600), ok: false, tick: ago(4_200) } },
         failures: [failure('full', 600)],
       },
-      { state: 'backup-fails', failure: failure('full', 600) },
+      { id: 'backup-fails', facts: { failure: failure('full', 600) } },
     ],
-    ['a full is an hour late, and there are no deltas', onlyFulls(2 * 3_600), { state: 'fine' }],
+    ['a full is an hour late, and there are no deltas', onlyFulls(2 * 3_600), { id: 'none' }],
     [
       'deltas fail beside a full',
       { failures: [failure('full', 5), failure('delta', 9)] },
-      { state: 'backup-fails', failure: failure('delta', 9) },
+      { id: 'backup-fails', facts: { failure: failure('delta', 9) } },
     ],
-    ['the store failed just now', { failures: [failure('full', 5)] }, { state: 'backup-fails' }],
+    ['the store failed just now', { failures: [failure('full', 5)] }, { id: 'backup-fails' }],
     [
       'the repository is gone',
       { capture: capture({ repositoryGoneSince: ago(9) }) },
-      { state: 'backup-fails', since: ago(9) },
+      { id: 'repository-gone', since: ago(9) },
     ],
-    ['nothing is stored yet', { durable: undefined, last: {} }, { state: 'first-backup' }],
-    ['a proof failed', { proven: { at: ago(60), verdict: 'failed' } }, { state: 'proof-failed' }],
-    ['the quota is near', { capture: capture({ etcd: etcd({ quotaBytes: 1_200 }) }) }, { state: 'almost-full' }],
-    ['another task fails', { failures: [failure('gc', 60)] }, { state: 'task-fails' }],
-    ['the last proof is old', { proven: { at: ago(400_000), verdict: 'ok' } }, { state: 'not-proven' }],
+    ['nothing is stored yet', { durable: undefined, last: {} }, { id: 'first-backup' }],
+    ['a proof failed', { proven: { at: ago(60), verdict: 'failed' } }, { id: 'proof-failed' }],
+    ['the quota is near', { capture: capture({ etcd: etcd({ quotaBytes: 1_200 }) }) }, { id: 'almost-full' }],
+    ['another task fails', { failures: [failure('gc', 60)] }, { id: 'task-fails' }],
+    ['the last proof is old', { proven: { at: ago(400_000), verdict: 'ok' } }, { id: 'not-proven' }],
   ])('%s', ([, change, expected]) => {
     const line = Object.fromEntries(Object.entries({ ...FINE, ...change }).filter(([, value]) => value !== undefined));
     const report = line as ClusterReport;
-    expect(clusterState(problemsOf({ report }), report, NOW)).toMatchObject(expected);
+    expect(problemsOf({ report })[0] ?? { id: 'none' }).toMatchObject(expected);
   });
 
   test('a quiet cluster is restorable to the last poll of etcd, one with waiting changes to the last delta', () => {
@@ -293,18 +302,18 @@ describe('what a restorer has read in the repository', () => {
   const lost = { full: { at: ago(600), ok: true, lostKeys: { before: 90, now: 2 } } };
   const found = (id: string) => ({ id, facts: { keys: 2, keysBefore: 90 } });
 
-  test.for<[string, number, string[], Partial<ClusterReport>, string[], string]>([
-    ['is a problem, but changes no state', 5, ['damaged', 'keys-lost'], {}, ['keys-lost', 'damaged'], 'fine'],
-    ['is left out if only a later version knows it', 5, ['from-the-future'], {}, [], 'fine'],
-    ['is named once if a task has reported it, too', 900, ['keys-lost'], { last: lost }, ['keys-lost'], 'keys-lost'],
-    ['ends a loss of keys whose pin was released', 5, [], { last: lost }, [], 'fine'],
-    ['does not end the loss that a later full found', 900, [], { last: lost }, ['keys-lost'], 'keys-lost'],
-    ['misses the backups after a full', 5, ['no-backup'], {}, ['no-backup'], 'fine'],
-    ['does not miss a full that came later', 900, ['no-backup'], {}, [], 'fine'],
-  ])('%s', ([, seconds, ids, fields, expected, state]) => {
+  test.for<[string, number, string[], Partial<ClusterReport>, string[]]>([
+    ['is a problem', 5, ['damaged', 'keys-lost'], {}, ['keys-lost', 'damaged']],
+    ['is left out if only a later version knows it', 5, ['from-the-future'], {}, []],
+    ['is named once if a task has reported it, too', 900, ['keys-lost'], { last: lost }, ['keys-lost']],
+    ['ends a loss of keys whose pin was released', 5, [], { last: lost }, []],
+    ['does not end the loss that a later full found', 900, [], { last: lost }, ['keys-lost']],
+    ['misses the backups after a full', 5, ['no-backup'], {}, ['no-backup']],
+    ['does not miss a full that came later', 900, ['no-backup'], {}, []],
+  ])('%s', ([, seconds, ids, fields, expected]) => {
     const report = { ...FINE, ...fields, repository: { at: ago(seconds), problems: ids.map(found) } };
     const problems = problemsOf({ report });
-    expect([problems.map(({ id }) => id), clusterState(problems, report, NOW).state]).toEqual([expected, state]);
+    expect(problems.map(({ id }) => id)).toEqual(expected);
   });
 });
 
@@ -319,7 +328,7 @@ test('the alarm of the daemon before a takeover stays open by its pin', () => {
 test.for([
   [900, [], 0],
   [900, ['own'], 1],
-  [30, [], 1],
+  [30, [], 0],
 ] as const)('an own alarm of %i s ago, with the open pins %j, is reported %i times', ([seconds, pins, count]) => {
   const alarm = { id: '7', at: ago(seconds), pin: 'own' } as DeletionAlarm;
   const report = { ...FINE, watchedSince: ago(60), deletions: { open: 1, newest: alarm } } as ClusterReport;

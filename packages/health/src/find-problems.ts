@@ -3,9 +3,8 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import type { Assessment } from './members/assessment.ts';
 import { describeEtcd } from './members/describe-etcd.ts';
-import type { HealthFacts } from './health-facts.ts';
+import type { HealthFacts, JudgeOptions } from './health-facts.ts';
 import { currentLimitMs, NATS_NODE_MS } from './health-limits.ts';
-import type { JudgeOptions } from './judge-cluster.ts';
 import { brokenBy, isReadingSuperseded } from './invariants.ts';
 import { judgeMembers } from './members/judge-members.ts';
 import { currentEtcd, hasFullSinceReading, judgeReport } from './report/judge-report.ts';
@@ -32,6 +31,10 @@ export function findProblems(facts: HealthFacts, options: JudgeOptions): HealthP
   const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
   const running = [...judgeEtcd(facts, reported, options.nowMs), ...reported];
+  // etcd computes these hashes at each compaction, so they also cover a database that is too large to hash on demand.
+  const isDisagreement = report?.last['witness']?.isDisagreement === true;
+  if (isDisagreement && !running.some(({ id }) => id === 'corrupt'))
+    running.push({ id: 'corrupt', facts: { members: [] } });
   // An outage explains every failure to reach etcd.
   const hasOutage = running.some(({ id }) => id === 'no-quorum' || id === 'etcd-unreachable');
   const causes = running.filter((one) => !hasOutage || failureClassOf(one) !== 'outage');
@@ -166,7 +169,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     return [...running, ...(isNew && backups.newestFull === undefined ? [FIRST_BACKUP] : stored)];
   }
   // A daemon with a new state directory has no record of earlier backups, so only the repository can show whether a first backup exists.
-  const others = running.filter((one) => one.id !== 'first-backup' && !wasUndoneElsewhere(one, report, backups));
+  const others = running.filter((one) => one.id !== 'first-backup' && !isUnpinned(one, backups));
   const isGone = others.some(({ id }) => id === 'repository-gone');
   // An empty repository is no further problem if it is reported as gone, or if the first backup is still failing or under way.
   if (isGone && backups.newestFull === undefined) return others;
@@ -193,16 +196,11 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   return [...all, ...broken.filter((one) => !all.some((other) => brokenBy(other) === brokenBy(one)))];
 }
 
-/** Returns whether the repository shows that a deletion alarm has ended. The services may miss that while another daemon is active. */
-function wasUndoneElsewhere(
-  problem: HealthProblem,
-  { watchedSince = '' }: ClusterReport,
-  { alarmPins }: BackupFacts,
-): boolean {
-  if (problem.id !== 'deletion' || problem.facts.pin === undefined) return false;
-  // Only an alarm from before this watcher started can have been ended under another daemon, which also ends its pin.
-  const isEarlier = Date.parse(problem.since ?? '') < Date.parse(watchedSince);
-  return isEarlier && !alarmPins.some(({ pin }) => pin === problem.facts.pin);
+/** Returns whether a deletion alarm has ended with its pin. The services notice that only later. */
+function isUnpinned(problem: HealthProblem, { alarmPins }: BackupFacts): boolean {
+  if (problem.id === 'more-deletions') return alarmPins.length === 0;
+  const pin = problem.id === 'deletion' ? problem.facts.pin : undefined;
+  return pin !== undefined && !alarmPins.some((one) => one.pin === pin);
 }
 
 /** Returns a problem if the services cannot read a store that the caller has read. While etcd is idle, no failed upload shows it. */

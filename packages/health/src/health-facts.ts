@@ -3,6 +3,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { Assessment } from './members/assessment.ts';
 import type { BackupFacts } from './backups/backup-facts.ts';
 import type { ChainComparison } from './backups/compare-chain.ts';
+import type { AgeLimits } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import type { RecoveryFacts } from './problems/recovery-problems.ts';
 
@@ -38,6 +39,11 @@ export interface HealthFacts {
   found?: readonly HealthProblem[] | undefined;
   /** The problems of the whole daemon or fleet. They can explain an outcome, but are listed only once, by `judgeFleet`. */
   fleetProblems?: readonly HealthProblem[] | undefined;
+}
+
+export interface JudgeOptions {
+  nowMs: number;
+  limits?: AgeLimits | undefined;
 }
 
 export function readableBackups({ backups }: HealthFacts): BackupFacts | undefined {

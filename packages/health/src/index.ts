@@ -36,16 +36,7 @@ export {
   type MembersResult,
   type Role,
 } from './health-result.ts';
-export {
-  alarmsNotUndone,
-  buildReport,
-  MESSAGE_LENGTH_MAX,
-  isProofUnknown,
-  newestProof,
-  reportFromStatus,
-  summarizeAlarms,
-} from './report/cluster-report.ts';
-export { clusterState } from './report/cluster-state.ts';
+export { MESSAGE_LENGTH_MAX, isProofUnknown, newestProof, summarizeAlarms } from './report/cluster-report.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
 export { locateStore, serverOf, withStoreOutages } from './report/store-outages.ts';
 export {
@@ -103,7 +94,7 @@ export {
   restorableState,
 } from './report/judge-report.ts';
 export { loopbackAdvice } from './problems/loopback-advice.ts';
-export { describeCause, type ClusterState } from './problems/problem-kind.ts';
+export { describeCause } from './problems/problem-kind.ts';
 export { describeNearlyFull, judgeDisk, readHostDisk, type HostDisk } from './host-disk.ts';
 export { readEvictionHard } from './kubelet-eviction.ts';
 export { defragBytes, HOW_TO_MEASURE, judgeMemberDisks, type JudgedDisks } from './member-disks.ts';
@@ -113,6 +104,7 @@ export {
   kindOf,
   mostUrgentFirst,
   PROBLEM_IDS,
+  PROBLEM_STATES,
   type HealthProblem,
   type JudgedProblem,
   type ProblemId,

@@ -66,7 +66,7 @@ export function unexplained(facts: HealthFacts, problems: readonly HealthProblem
   const explained = problems.map((one) => (EXPLAIN_CHAIN.includes(one.id) ? 'chain' : brokenBy(one)));
   // Without any backup, the chain is missing and not broken.
   const hasBackups = (readableBackups(facts)?.chain ?? facts.report?.repository?.restorable) !== undefined;
-  const failed: InvariantId[] = [
+  const failed = [
     ...(hasBackups && storedEvidence('chain', facts, nowMs) === 'no' ? (['chain'] as const) : []),
     ...(isOtherHistory(facts) ? (['history'] as const) : []),
   ];

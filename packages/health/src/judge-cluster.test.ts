@@ -142,6 +142,20 @@ describe('the backups are current', () => {
     ['a large fleet renews slowly', stored({ lease: lease(900, { ttlMs: 3_000_000 }), ...ahead }), 'good'],
     ['a large fleet has stopped', stored({ lease: lease(1_300, { ttlMs: 3_000_000 }) }), 'critical NOT-STORED'],
     ['the clock of the writer is slow', stored({ lease: lease(5, { seenAt: ago(605) }) }), 'good'],
+    [
+      'the clock of the writer has jumped ahead',
+      {
+        backups: { ...BACKUPS, end: { revision: 500, timeMs: agoMs(200) } },
+        lease: lease(20, { headRevision: 490, seenAt: ago(-234) }),
+        ...ahead,
+      },
+      'good',
+    ],
+    [
+      'a step of the clock has aged the report',
+      reported({ capture: { ...CAPTURE, at: ago(300), etcd: { ...ETCD } } }),
+      'warning no-answer',
+    ],
     ['the lease saw a lower revision', stored({ lease: lease(5, { headRevision: 3 }) }), 'critical NOT-STORED'],
     [
       'a delta followed the last renewal',

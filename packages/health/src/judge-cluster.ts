@@ -7,8 +7,8 @@ import {
   type Outcomes,
 } from '@etcd-ops/texts';
 import { findProblems } from './find-problems.ts';
-import type { HealthFacts, Observed } from './health-facts.ts';
-import { currentLimitMs, OUTAGE_MS, RECOVERY_MS, WATCHER_SILENT_MS, type AgeLimits } from './health-limits.ts';
+import type { HealthFacts, JudgeOptions, Observed } from './health-facts.ts';
+import { currentLimitMs, OUTAGE_MS, RECOVERY_MS, WATCHER_SILENT_MS } from './health-limits.ts';
 import { judgeInvariants, unexplained } from './invariants.ts';
 import { judgeCurrent } from './judge-current.ts';
 import { outageStart } from './members/judge-members.ts';
@@ -28,11 +28,6 @@ export interface Health {
   isProtected: boolean;
   /** What a caller that judges repeatedly passes as `observed` the next time. */
   observed: Observed;
-}
-
-export interface JudgeOptions {
-  nowMs: number;
-  limits?: AgeLimits | undefined;
 }
 
 /**
@@ -80,7 +75,8 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
       isRestorable &&
       ![outcomes.current, outcomes.restorable, outcomes.etcd].includes('critical') &&
       invariants.etcd !== 'no' &&
-      invariants.alerts !== 'no',
+      // A refused heartbeat is sent again, because nothing else could show that it works again.
+      !problems.some((one) => one.id === 'alerts-undelivered' && one.facts.channel !== 'heartbeat'),
     observed: { currentAtMs: current.atMs, outageSinceMs },
   };
 }

@@ -4,8 +4,8 @@ import { parseSchedule } from '@etcd-ops/service-kit/schedules';
 import { credibleAgeMs } from './backups/judge-repository.ts';
 import { recordedSettings } from './backups/recorded-facts.ts';
 import { liveHead } from './find-problems.ts';
-import { readableBackups, type HealthFacts } from './health-facts.ts';
-import { currentLimitMs, DELTA_PERIOD_MS, FULL_LATE_MS, RENEWAL_MS, type AgeLimits } from './health-limits.ts';
+import { readableBackups, type HealthFacts, type JudgeOptions } from './health-facts.ts';
+import { currentLimitMs, DELTA_PERIOD_MS, FULL_LATE_MS, RENEWAL_MS } from './health-limits.ts';
 import { affects } from './outcome-rules.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import { explainDelay, reportedCurrentMs, restorableState } from './report/judge-report.ts';
@@ -29,7 +29,7 @@ type Stored = { timeline: number; revision: number };
 export function judgeCurrent(
   facts: HealthFacts,
   found: readonly HealthProblem[],
-  { nowMs, limits }: { nowMs: number; limits?: AgeLimits | undefined },
+  { nowMs, limits }: JudgeOptions,
 ): Currency {
   const { report } = facts;
   const backups = readableBackups(facts);
@@ -44,13 +44,17 @@ export function judgeCurrent(
   const headRevision = (facts.members && liveHead(facts.members))?.headRevision;
   // By how many revisions the caller itself saw etcd ahead of the backups, or NaN.
   const ahead = isOtherHistory ? NaN : (facts.compared?.ahead ?? (headRevision ?? NaN) - (stored?.revision ?? NaN));
-  const uploadedMs = backups?.end?.timeMs && backups.end.timeMs - (lease?.aheadMs ?? 0);
+  const uploadedMs = backups?.end?.timeMs;
+  // An earlier revision is stored too, and the lease dates it even if the writer's clock is wrong. Seen after the upload, it was a rollback.
+  const isStored = (seen: Stored & { at: string }): boolean =>
+    compare(seen, stored) === 0 ||
+    (compare(seen, stored) < 0 && Date.parse(seen.at) <= (uploadedMs ?? 0) + Math.abs(lease?.aheadMs ?? 0));
   const atMs = newestOf(nowMs, [
     ahead === 0 || (ahead > 0 && headRevision === stored?.revision) ? nowMs : undefined,
     report && reportedCurrentMs(report, nowMs),
     report && stored && facts.observed?.currentAtMs,
     uploadedMs,
-    ...(lease?.seen ?? []).map((seen) => (compare(seen, stored) === 0 ? Date.parse(seen.at) : undefined)),
+    ...(lease?.seen ?? []).filter(isStored).map(({ at }) => Date.parse(at)),
   ]);
   const ageMs = nowMs - (atMs ?? NaN);
   const isKnown = atMs !== undefined && !isOtherHistory;
@@ -86,7 +90,7 @@ export function judgeCurrent(
   ]);
   // A host that another writer keeps out backs up nothing, however current the backups of that writer are.
   const refusal = found.find((one) => one.id === 'not-captured' && one.facts.failure?.code === 'REPOSITORY_IN_USE');
-  const starts = [hasAllSources(facts) ? beganMs : undefined, writerMs, parseTime(refusal?.since)];
+  const starts = [hasAllSources(facts) ? beganMs : undefined, lease && writerMs, parseTime(refusal?.since)];
   const deadlineMs = Math.min(...starts.map((startMs) => (startMs || Infinity) + limitMs));
   const isRecent = ageMs <= renewalMs + storingMs(deltaPeriodMs);
   const isAhead = stored !== undefined && isEtcdAhead(stored, { ahead, lease, report });

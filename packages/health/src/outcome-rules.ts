@@ -1,6 +1,7 @@
 // What each kind of problem means for the four outcomes. A kind that is not listed here is always a warning, and affects no outcome.
 import type { OutcomeId } from '@etcd-ops/texts';
-import { CERTIFICATE_CRITICAL_MS, GAP_CRITICAL_MS, type AgeLimits } from './health-limits.ts';
+import type { JudgeOptions } from './health-facts.ts';
+import { CERTIFICATE_CRITICAL_MS, GAP_CRITICAL_MS } from './health-limits.ts';
 import { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 import type { HealthProblem, ProblemId } from './problems/problem.ts';
 
@@ -49,11 +50,7 @@ const WARNINGS: Readonly<Record<OutcomeId, readonly string[]>> = {
 const VITAL_SERVICES = ['watcher', 'scheduler', 'uploader', 'restorer'];
 
 /** Returns whether a problem alone makes an outcome critical. */
-export function fails(
-  outcome: OutcomeId,
-  problem: HealthProblem,
-  { nowMs, limits }: { nowMs: number; limits?: AgeLimits | undefined },
-): boolean {
+export function fails(outcome: OutcomeId, problem: HealthProblem, { nowMs, limits }: JudgeOptions): boolean {
   switch (problem.id) {
     // The limit is one that the user has passed.
     case 'not-stored':
@@ -61,7 +58,7 @@ export function fails(
     case 'not-proven':
       return outcome === 'restorable' && limits?.maxProofAgeMs !== undefined;
     case 'invariant-broken':
-      return outcome === 'restorable' && ['chain', 'keys'].includes(problem.facts.invariant);
+      return outcome === 'restorable' && problem.facts.invariant === 'chain';
     case 'newest-not-restorable':
       return outcome === 'restorable' || (outcome === 'intact' && problem.facts.isDiverged === true);
     case 'certificate-expires':

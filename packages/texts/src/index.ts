@@ -21,15 +21,7 @@ export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } f
 export { showTimesIn, withShownTimes } from './shown-zone.ts';
 export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
 export { shortened, visible } from './visible.ts';
-export {
-  INVARIANT_IDS,
-  INVARIANT_TEXTS,
-  OFF_TEXTS,
-  TRUTHS,
-  type InvariantId,
-  type Invariants,
-  type Truth,
-} from './invariants.ts';
+export { INVARIANT_IDS, OFF_TEXTS, TRUTHS, type InvariantId, type Invariants, type Truth } from './invariants.ts';
 export {
   HEALTH_LEVELS,
   LEVEL_TEXTS,

@@ -41,7 +41,7 @@ function capturedPosition(): Position {
 }
 
 /** Runs the task after a compaction. Returns the stored hashes, and the disagreements in the metric and in the log. */
-async function witness(members: Member[]) {
+async function witness(members: Member[], previous: object = {}) {
   await using scratch = tempDir();
   using model = new ModelEtcd(members);
   const { access, signal } = model.context;
@@ -61,7 +61,8 @@ async function witness(members: Member[]) {
   const metrics = createMetrics('test');
   const errors: string[] = [];
   const store = new LocalStore(scratch.path);
-  await runWitnessTask({
+  const { summary } = await runWitnessTask({
+    lastDone: { version: 1, taskId: 't', finishedAt: position.updatedAt, ok: true, summary: { ...previous } },
     spec: clusterSpecSchema.parse({ version: 1, name: 'test', ...access, store: { provider: 'Local', bucket: '/b' } }),
     positions: { get: async () => ({ value: position }) },
     logger: createLogger({ name: 'test', level: 'error', stream: { write: (line) => void errors.push(line) } }),
@@ -76,6 +77,7 @@ async function witness(members: Member[]) {
     expect(record).toMatchObject({ timeline: 1, revision: COMPACTED, source: 'compaction' });
   }
   return {
+    disagreeing: summary.disagreeing,
     hashes: records.map((record) => record!.hash).toSorted((left, right) => left - right),
     counted: Number(/disagreements_total\{.*\} (\d+)/.exec(await metrics.text())?.[1] ?? 0),
     logged: errors.filter((line) => line.includes('MEMBERS DISAGREE')).length,
@@ -93,5 +95,20 @@ test.for<[string, Member[], hashes: number[], disagreements: number]>([
   ['a lost member hides no difference', [{}, { data: 2, state: 'lost' }, { data: 3 }], [1, 3], 1],
   ['hashes that may belong to a new timeline are dropped', [{}, { data: 2 }, { forksMeanwhile: true }], [], 0],
 ])('%s', async ([, members, hashes, disagreements]) => {
-  expect(await witness(members)).toEqual({ hashes, counted: disagreements, logged: disagreements });
+  expect(await witness(members)).toMatchObject({ hashes, counted: disagreements, logged: disagreements });
+});
+
+const DISAGREED = { known: { timeline: 1 }, disagreeing: ['1', '2', '3'] };
+/** Nothing was compacted since the hashes were read. */
+const UNCHANGED = { ...DISAGREED, known: { timeline: 1, compactRevision: COMPACTED } };
+
+test.for<[string, Member[], object, boolean]>([
+  ['begins with different hashes', [{}, {}, { data: 2 }], {}, true],
+  ['stands while no new hash is due', [{}, {}, {}], UNCHANGED, true],
+  ['stands while a member is down', [{}, {}, { state: 'lost' }], DISAGREED, true],
+  ['ends with equal hashes', [{}, {}, {}], DISAGREED, false],
+  ['ends when a member was replaced', [{}, {}, {}], { ...UNCHANGED, disagreeing: ['1', '9'] }, false],
+  ['ends with a restore', [{}, {}, { state: 'lost' }], { ...DISAGREED, known: { timeline: 0 } }, false],
+])('a disagreement %s', async ([, members, previous, stands]) => {
+  expect((await witness(members, previous)).disagreeing).toEqual(stands ? ['1', '2', '3'] : undefined);
 });

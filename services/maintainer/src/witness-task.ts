@@ -1,5 +1,13 @@
 import { readClusterView, type MemberView } from '@etcd-ops/actions/defrag';
-import { positionKey, readSummary, TaskOutcome, type ClusterSpec, type LastDone, type Position } from '@etcd-ops/bus';
+import {
+  positionKey,
+  readSummary,
+  TaskOutcome,
+  type ClusterSpec,
+  type LastDone,
+  type Position,
+  type TaskSummary,
+} from '@etcd-ops/bus';
 import {
   describeError,
   isEtcdOpsError,
@@ -64,11 +72,19 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const cluster = spec.name;
   const timeline = (await readPosition(options))?.timeline;
   if (spec.proof.witnesses === 'off' || timeline === undefined) {
-    return noWitness('no changes have been captured from this cluster yet');
+    return TaskOutcome.of(
+      'witness',
+      { reason: 'no changes have been captured from this cluster yet' },
+      { changed: false },
+    );
   }
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // Use the result of the previous task, which often makes a listing of the store unnecessary.
-  const fromLastTask = knownWitnesses(options.lastDone, timeline);
+  const { known, disagreeing } = readSummary(
+    'witness',
+    options.lastDone?.ok === true ? options.lastDone.summary : undefined,
+  );
+  const fromLastTask = knownWitnesses(known, timeline);
   const { members } = await readClusterView(etcd, {
     signal,
     timeoutMs: spec.timeouts.requestMs,
@@ -76,6 +92,11 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     isGivenOnly: true,
     quotas: false,
   });
+  // A disagreement stands until the members are compared again, or until one of them is replaced or the cluster is restored.
+  const isStanding = disagreeing?.every((id) => members.some((one) => one.id.toString(16) === id)) === true;
+  const standing = isStanding && known?.timeline === timeline && { disagreeing };
+  const noWitness = (reason: string, last: LastWitnesses = fromLastTask): TaskOutcome<'witness'> =>
+    TaskOutcome.of('witness', { reason, known: { timeline, ...last }, ...standing }, { changed: false });
   const healthy = members.find(
     ({ status, failure, isLearner }) => status !== undefined && failure === undefined && !isLearner,
   );
@@ -86,7 +107,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     return planWitness({ members, compactRevision, mode, nowMs: clock.now(), lastCompactRevision, lastScanMs });
   };
   const preliminaryPlan = planFrom(fromLastTask);
-  if (preliminaryPlan.kind === 'none') return noWitness(preliminaryPlan.reason, { timeline, ...fromLastTask });
+  if (preliminaryPlan.kind === 'none') return noWitness(preliminaryPlan.reason);
   // List only the hashes that were recorded at or after the compact revision. That is enough, because the revision of a hash is never below
   // its compact revision. In the mode `follower`, start at an earlier compaction, because the listing must also show when a member last
   // scanned all its data.
@@ -95,12 +116,12 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   // Something may be due, so the plan is made again with what the store really has.
   const stored = await readLastWitnesses(store, cluster, from, signal);
   const plan = planFrom(stored);
-  if (plan.kind === 'none') return noWitness(plan.reason, { timeline, ...stored });
+  if (plan.kind === 'none') return noWitness(plan.reason, stored);
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
   // First check that the member's history has not diverged from the backups. Otherwise a member could scan all its data for a hash that
   // cannot be stored afterwards.
   const history = await checkHistory(memberOf(etcd, asked[0]!), { ...options, timeline });
-  if (history !== 'same') return noWitness(HISTORY_MISMATCH[history], { timeline, ...stored });
+  if (history !== 'same') return noWitness(HISTORY_MISMATCH[history], stored);
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
   const collected: WitnessRecord[] = [];
   for (const view of asked) {
@@ -115,7 +136,8 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   // The cluster's history has diverged in the meantime, which began a new timeline. The hashes could belong to the old or the new timeline.
   if ((await readPosition(options))?.timeline !== timeline) return noWitness('a new timeline began meanwhile');
   const distinct = distinctHashes(collected);
-  if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
+  const differing = collected.filter((one) => collected.some((other) => contradicts(one, other)));
+  if (differing.length > 0) {
     options.metrics.disagreements.add({ cluster });
     logger.error('members-disagree', {
       cluster,
@@ -126,9 +148,13 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   options.metrics.taken.add({ cluster }, distinct.length);
   const isFree = plan.kind === 'free';
   const updated: LastWitnesses = isFree ? { ...stored, compactRevision } : { ...stored, scanMs: clock.now() };
+  const areAllCompared = disagreeing?.every((id) => collected.some(({ memberId }) => memberId === id)) === true;
   // `known` is what the next task starts from.
   const summary = {
     kind: plan.kind,
+    ...(differing.length > 0
+      ? { disagreeing: differing.map(({ memberId }) => memberId) }
+      : !areAllCompared && standing),
     known: { timeline, ...(distinct.length > 0 ? updated : stored) },
     witnesses: distinct.map(({ revision, hash, memberId }) => ({ revision, hash, memberId })),
   };
@@ -246,13 +272,8 @@ function contradicts(one: WitnessRecord, other: WitnessRecord): boolean {
   return one.revision === other.revision && one.compactRevision === other.compactRevision && one.hash !== other.hash;
 }
 
-function noWitness(reason: string, known?: LastWitnesses & { timeline: number }): TaskOutcome<'witness'> {
-  return TaskOutcome.of('witness', { reason, known }, { changed: false });
-}
-
 /** Returns the information about witnesses that the previous task saved. Information about another timeline is ignored. */
-function knownWitnesses(done: LastDone | undefined, timeline: number): LastWitnesses {
-  const { known } = readSummary('witness', done?.ok === true ? done.summary : undefined);
+function knownWitnesses(known: TaskSummary<'witness'>['known'], timeline: number): LastWitnesses {
   if (known?.timeline !== timeline) return { compactRevision: -1, scanMs: undefined };
   return { compactRevision: known.compactRevision ?? -1, scanMs: known.scanMs };
 }

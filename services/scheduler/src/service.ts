@@ -1,4 +1,4 @@
-import { LossMetrics, noteResult, requireReceivers, runMonitoring, type Monitoring } from '@etcd-ops/alerting';
+import { noteResult, requireReceivers, runMonitoring, type Monitoring } from '@etcd-ops/alerting';
 import { queueDepths, type TaskKind, type TaskResult } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import {
@@ -182,18 +182,15 @@ class SchedulerService implements Service {
         }
       }
     });
-    const losses = new LossMetrics(gauges);
     const stopForgetting = clusters.subscribe(({ kind, spec }) => {
       if (kind !== 'removed') return;
       lags.forget(spec.name);
-      losses.forget(spec.name);
     });
     // The history is replayed from its start. This is true once its newest entry has arrived.
     let isCaughtUp = false;
     const onRestart = (): void => {
       growths.clear();
       lags.clear();
-      losses.clear();
       isCaughtUp = false;
     };
     // Request no task for past results that are replayed from the task history. If too many deltas had accumulated at that time, a full
@@ -207,7 +204,6 @@ class SchedulerService implements Service {
       if (clusters.get(result.cluster) !== undefined) {
         noteResult(gauges, result);
         lags.note(result);
-        losses.note(result);
       }
       if (isCaughtUp || isNewest) this.#requestTiebreaker(result, dispatcher, signal);
       if (isCaughtUp) checkChain(result.cluster);

@@ -1,6 +1,6 @@
 // Generates what the services of a fleet report. Each age is at least a minute below the next limit, so a slow test sees the same verdict.
 import type { ClusterReport, EtcdFacts, FleetAnswer, LastDone, StatusAnswer } from '@etcd-ops/bus';
-import { reportFromStatus } from '@etcd-ops/health';
+import { summarizeAlarms } from '@etcd-ops/health';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import fc from 'fast-check';
 
@@ -101,11 +101,19 @@ function clusterOf(
     },
     problems: repository.endsWith('gap') ? [gap] : [],
   };
-  const report = reportFromStatus(status, { pins: undefined, nowMs });
-  return {
-    status,
-    report: { ...report, lease: { seen: [] }, ...(repository !== 'unread' && { repository: reading }) },
+  const deletions = summarizeAlarms(status.deletions?.alarms ?? []);
+  const report: ClusterReport = {
+    cluster,
+    ...(watcher !== 'none' && { watcher: 'one', watchedSince: ago(9_000), capture }),
+    durable,
+    last: { full: { at: full.finishedAt, ok: true } },
+    schedules: status.schedules!,
+    failures: status.failures!,
+    ...(deletions && { deletions }),
+    lease: { seen: [] },
+    ...(repository !== 'unread' && { repository: reading }),
   };
+  return { status, report };
 }
 
 function etcdOf(state: ClusterFaults['etcd'], at: string, since: string): EtcdFacts {

@@ -89,7 +89,7 @@ export interface CheckRequest {
   /** Whether the check fails while a deletion alarm is active. An alarm is active as long as the pin that it created is in the store. */
   deletions: boolean;
   limits: AgeLimits;
-  askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;
+  askReport: () => Promise<ServicesReport>;
   findHostProblems: (
     facts: Pick<HealthFacts, 'report' | 'members'> & Pick<StoreReading, 'backups' | 'lease'>,
   ) => Promise<HealthProblem[]>;
@@ -127,8 +127,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const isStoreCurrent = store.asOfMs === undefined;
   const remote = isStoreCurrent ? await readRemoteFacts(store, cluster, storeReading.writers ?? []) : {};
   const { alertedOutage } = remote;
-  const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
-  const services = isStoreCurrent ? await request.askReport(pins) : undefined;
+  const services = isStoreCurrent ? await request.askReport() : undefined;
   const report = services?.report;
   // Decide whether etcd's failures are a fault of etcd, or only mean that this machine has no access to it.
   const hasReportedOutage =

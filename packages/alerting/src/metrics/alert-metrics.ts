@@ -91,7 +91,7 @@ export function createHistoryMetrics(metrics: Metrics) {
     }),
     lost: metrics.gauge({
       name: 'last_loss_timestamp_seconds',
-      help: 'Time of the most recent full snapshot that revealed a data loss. A data loss means that most keys were missing, or that the cluster ID had changed. The value returns to 0 when a later full snapshot shows that the data is back.',
+      help: 'Time of the most recent full snapshot that revealed a data loss. A data loss means that most keys were missing, or that the cluster ID had changed. The value returns to 0 when the problem keys-lost or cluster-replaced ends.',
       labels: { ...labels, what: LOSSES },
     }),
     deletion: metrics.gauge({

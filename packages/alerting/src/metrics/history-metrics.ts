@@ -40,7 +40,7 @@ function noteDelta(metrics: HistoryMetrics, finished: FinishedTask, summary: Tas
   const { cluster, atSeconds } = finished;
   noteUpload(metrics, { ...finished, kind: 'delta' }, summary);
   // A start is a point at which the capture began anew, for example after a fork.
-  // `LossMetrics` decides which starts are gaps in the backups.
+  // Only the repository shows whether a start is a gap, or the revision bump of a restore.
   for (const { cause: reported } of summary.starts ?? []) {
     const cause = START_CAUSES.find((one) => one === reported);
     if (cause !== undefined && cause !== 'gap') metrics.started.set({ cluster, cause }, atSeconds);

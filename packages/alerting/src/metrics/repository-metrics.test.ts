@@ -1,10 +1,11 @@
-import type { LastStored } from '@etcd-ops/health';
+import { judgeCluster, type HealthProblem, type LastStored } from '@etcd-ops/health';
 import type { TaskResult } from '@etcd-ops/bus';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
+import { soundReport } from '../testing/surveys.ts';
 import { noteResult } from './history-metrics.ts';
 import { createHistoryMetrics } from './alert-metrics.ts';
-import { forgetLastStored, noteLastStored } from './repository-metrics.ts';
+import { forgetLastStored, noteLastStored, noteLosses } from './repository-metrics.ts';
 
 const FULL = { cluster: 'prod', kind: 'full' } as const;
 const STORED: LastStored = { full: { timeMs: 20_000, revision: 7, bytes: 100 }, provenMs: 30_000, beganMs: 10_000 };
@@ -51,4 +52,24 @@ test('a failed task has a success to be compared with, until the repository show
   expect(await series()).toEqual(['success full 0']);
   noteLastStored(gauges, 'prod', STORED);
   expect(await series()).toContain('success full 20');
+});
+
+test('the times of a gap and of a loss follow the problems, and an unread repository ends no loss', () => {
+  const { gauges } = fixture();
+  const [cluster, nowMs, at] = ['prod', 90_000, (seconds: number) => new Date(seconds * 1_000).toISOString()];
+  const timesWith = (facts: Parameters<typeof judgeCluster>[0]) => {
+    noteLosses(gauges, cluster, judgeCluster(facts, { nowMs }));
+    return [gauges.lost.value({ cluster, what: 'keys' }), gauges.started.value({ cluster, cause: 'gap' })];
+  };
+  const found: HealthProblem[] = [
+    { id: 'keys-lost', since: at(10), facts: { keys: 1, keysBefore: 90, foundAt: at(20) } },
+    { id: 'gap', since: at(30), facts: { count: 1, after: 5, endedAt: at(40) } },
+  ];
+  const report = soundReport(nowMs);
+  expect([{ report }, { report, found }, {}, { report }].map(timesWith)).toEqual([
+    [undefined, undefined],
+    [20, 40],
+    [20, 40],
+    [0, 40],
+  ]);
 });

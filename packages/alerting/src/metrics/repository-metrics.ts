@@ -1,4 +1,4 @@
-import type { LastStored } from '@etcd-ops/health';
+import type { Health, LastStored } from '@etcd-ops/health';
 import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
 import { STORED_KINDS, type HistoryMetrics } from './alert-metrics.ts';
 
@@ -23,6 +23,21 @@ export function noteLastStored(metrics: HistoryMetrics, cluster: string, last: L
   advance(metrics.proof, { cluster, verdict: 'failed' }, last.proofFailedMs);
   advance(metrics.started, { cluster, cause: 'first' }, last.beganMs);
   if (last.isRestored !== undefined) metrics.restored.set({ cluster }, Number(last.isRestored));
+}
+
+/** Sets the times of a cluster's newest gap and of its open losses from its problems. */
+export function noteLosses(metrics: HistoryMetrics, cluster: string, { problems, outcomes }: Health): void {
+  for (const [what, id] of [
+    ['keys', 'keys-lost'],
+    ['cluster', 'cluster-replaced'],
+  ] as const) {
+    const loss = problems.find((one) => one.id === id);
+    const isOver = outcomes.intact !== 'unknown' && metrics.lost.value({ cluster, what }) !== undefined;
+    if (loss?.id === id) metrics.lost.set({ cluster, what }, Date.parse(loss.facts.foundAt ?? loss.since!) / 1_000);
+    else if (isOver) metrics.lost.set({ cluster, what }, 0);
+  }
+  const gap = problems.find((one) => one.id === 'gap');
+  advance(metrics.started, { cluster, cause: 'gap' }, Date.parse(gap?.facts.endedAt ?? gap?.since ?? '') || undefined);
 }
 
 /** Removes the series that `noteLastStored` sets. A standby has no other source for them, and must not keep outdated values. */

@@ -4,7 +4,7 @@ import type { Clock } from '@etcd-ops/service-kit';
 import type { LocalizedEvent } from './notified-events.ts';
 
 /** How long to wait for a full snapshot. If none arrives, a jump in the revisions is reported as a gap. */
-export const FULL_WAIT_MS = 600_000;
+const FULL_WAIT_MS = 600_000;
 const POLL_MS = 1_000;
 
 /**
@@ -37,7 +37,7 @@ export async function explainGap(
 }
 
 /** Returns the restore whose revision bump explains a jump from `after` to `before`. If there is one, no revision was lost. */
-export function findBump(
+function findBump(
   origins: readonly Origin[],
   { after, before }: { after: number; before: number },
 ): Origin | undefined {

@@ -15,7 +15,6 @@ import {
 } from '@etcd-ops/health';
 import { describeEtcd } from '@etcd-ops/health/members';
 import type { LoggedAlert, ProblemGroup } from '@etcd-ops/bus';
-import { HEARTBEAT_CHANNEL } from '../notify/heartbeat.ts';
 import type { Survey } from './survey.ts';
 
 /** An observed problem. `cluster` is absent for a problem of a whole daemon or fleet. */
@@ -56,12 +55,12 @@ export function partialObservation(findings: Finding[]): Observation {
 export class SurveyJudge {
   /** The times are by the monotonic clock, so that a step of the wall clock neither causes nor delays a page. */
   #observed = new Map<string, Observed>();
-  #blindSinceMs: number | undefined;
+  #sightedMs: number | undefined;
 
   judge(survey: Survey, { nowMs, monotonicMs }: { nowMs: number; monotonicMs: number }): Observation {
     const { extent, problems: fleetProblems } = survey;
     const toWallMs = nowMs - monotonicMs;
-    this.#blindSinceMs = extent === 'blind' ? (this.#blindSinceMs ?? monotonicMs) : undefined;
+    if (extent !== 'blind' || this.#sightedMs === undefined) this.#sightedMs = monotonicMs;
     const health = new Map<string, Health>();
     const sources = new Map<string, KnownSources>();
     const lastStored = new Map<string, LastStored>();
@@ -83,11 +82,8 @@ export class SurveyJudge {
     }
     const remembered = [...health].map(([cluster, { observed }]) => [cluster, shifted(observed, -toWallMs)] as const);
     this.#observed = new Map(remembered);
-    const blindSinceMs = this.#blindSinceMs === undefined ? undefined : this.#blindSinceMs + toWallMs;
-    const fleet = judgeFleet(fleetProblems, [...health.values()], { nowMs, blindSinceMs });
+    const fleet = judgeFleet(fleetProblems, [...health.values()], { nowMs, blindSinceMs: this.#sightedMs + toWallMs });
     const isRead = wouldShowCheck(sources, !fleetProblems.some(({ id }) => id === 'services-unknown'));
-    const isProtected = ([cluster, facts]: [string, HealthFacts]): boolean =>
-      health.get(cluster)!.isProtected || isProtectedButForHeartbeat({ ...facts, fleetProblems }, nowMs);
     return {
       findings: [...fleet.problems.map((problem) => ({ problem })), ...findings],
       wouldShow: (alert) => survey.wouldShow?.(alert) ?? (extent === 'complete' && isRead(alert)),
@@ -97,7 +93,7 @@ export class SurveyJudge {
         extent === 'complete' &&
         survey.isConfirmed !== false &&
         health.size > 0 &&
-        [...survey.clusters].every(isProtected),
+        [...health.values()].every(({ isProtected }) => isProtected),
       clusters: health.size,
       isShared: sharedCauseCheck(survey.clusters),
     };
@@ -107,13 +103,6 @@ export class SurveyJudge {
 function shifted({ currentAtMs, outageSinceMs }: Observed = {}, byMs: number): Observed {
   const shift = (timeMs: number | undefined) => (timeMs === undefined ? undefined : timeMs + byMs);
   return { currentAtMs: shift(currentAtMs), outageSinceMs: shift(outageSinceMs) };
-}
-
-/** The heartbeat goes on if it is the only failing channel. Otherwise nothing could show that it works again. */
-function isProtectedButForHeartbeat(facts: HealthFacts, nowMs: number): boolean {
-  const { report } = facts;
-  if (report?.undelivered?.length !== 1 || report.undelivered[0]!.channel !== HEARTBEAT_CHANNEL) return false;
-  return judgeCluster({ ...facts, report: { ...report, undelivered: [] } }, { nowMs }).isProtected;
 }
 
 function sharedCauseCheck(clusters: Survey['clusters']): (finding: Finding) => boolean {

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@etcd-ops/core/testing';
-import { createLogger } from '@etcd-ops/service-kit';
+import { createLogger, createMetrics } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { notificationsSchema } from '../notify/notification-settings.ts';
@@ -119,4 +119,28 @@ test.for([
     clock: { now: () => nowMs, sleep },
   }).run(stop.signal);
   expect(Math.round((firedMs - startMs) / 60_000)).toBe(minutes);
+});
+
+test('a missing service makes the outcome of a cluster critical, and does not page a second time for the fleet', async () => {
+  const nowMs = Date.UTC(2027, 0);
+  const { capture: _, watcher: _watcher, ...unwatched } = soundReport(nowMs - 300_000);
+  const problems = [{ id: 'service-missing', facts: { service: 'watcher' } }] as const;
+  const metrics = createMetrics('test');
+  metrics.addCluster('prod');
+  new ProblemMonitor({
+    settings: undefined,
+    survey: async () => ({ ...surveyOf([unwatched]), problems }),
+    term: () => 1,
+    notificationLog: new NotificationLog({}),
+    reach: { flags: () => [] },
+    logger: createLogger({ level: 'error', name: 'test' }),
+    clock: new ManualClock(nowMs),
+  }).addTo(metrics);
+  expect((await metrics.text()).match(/(?<=^etcdops_outcome).*/gm)?.toSorted()).toEqual([
+    '{cluster="",outcome="current"} 0',
+    '{cluster="prod",outcome="current"} 3',
+    '{cluster="prod",outcome="etcd"} 1',
+    '{cluster="prod",outcome="intact"} 0',
+    '{cluster="prod",outcome="restorable"} 0',
+  ]);
 });

@@ -25,7 +25,7 @@ import { describeError, isStoreOutageCode, monotonicMs, repeatEvery, stretched, 
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { HEALTH_LEVELS, INVARIANT_IDS, OUTCOME_IDS, worstLevel } from '@etcd-ops/texts';
 import { createHistoryMetrics, createProblemMetrics } from '../metrics/alert-metrics.ts';
-import { forgetLastStored, noteLastStored } from '../metrics/repository-metrics.ts';
+import { forgetLastStored, noteLastStored, noteLosses } from '../metrics/repository-metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
 import { eventsWanted, hasReceiver, type Notifications } from '../notify/notification-settings.ts';
 import { Sender } from '../notify/sender.ts';
@@ -37,11 +37,6 @@ import type { Survey } from './survey.ts';
 
 /** The pause between two observations. It grows by `each` per cluster, because an observation reads the state of every cluster. */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
-/**
- * The longer pause between observations in a process that only serves the metrics. The Prometheus alert on those metrics waits for minutes
- * before it fires anyway.
- */
-const RELAXED_PAUSE_MS = { ...PAUSE_MS, each: 120, max: 120_000 };
 const STEP_MS = 1_000;
 /** How long a metrics scrape waits for a new observation. After this time, the scrape gets the results of the previous one. */
 const SCRAPE_WAIT_MS = 2_000;
@@ -146,6 +141,7 @@ export class ProblemMonitor {
       const { findings, lastStored = [] } = this.#latest;
       if (readAsStandby !== undefined) forgetLastStored(historyGauges);
       for (const [cluster, last] of lastStored) noteLastStored(historyGauges, cluster, last);
+      for (const [cluster, one] of this.#latest.health ?? []) noteLosses(historyGauges, cluster, one);
       const health = new Map<string, Pick<Health, 'outcomes' | 'invariants'>>(this.#latest.health);
       if (standbyReading !== undefined) {
         const { cluster, lastStored: last } = standbyReading;
@@ -233,9 +229,7 @@ export class ProblemMonitor {
   }
 
   get #nextObservationMs(): number {
-    const isUrgent =
-      this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isActiveSender);
-    const { min, each, max } = isUrgent ? PAUSE_MS : RELAXED_PAUSE_MS;
+    const { min, each, max } = PAUSE_MS;
     return (
       this.#observedAtMs + (this.#cannotObserve ? max : Math.min(Math.max(min, this.#latest.clusters * each), max))
     );

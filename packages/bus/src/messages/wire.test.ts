@@ -56,7 +56,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'diff-answer': { schema: diffAnswerSchema, hash: '09f1a79585915a74' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
-  'fleet-answer': { schema: fleetAnswerSchema, hash: '3d6277fd7b1ffc4c' },
+  'fleet-answer': { schema: fleetAnswerSchema, hash: '1d3d87b0a2ae75f2' },
   'fleet-request': { schema: fleetRequestSchema, hash: '143bfffc43ef6a4e' },
   'get-answer': { schema: getAnswerSchema, hash: '0a7640eef3f3592b' },
   'get-request': { schema: getRequestSchema, hash: '32f42e2ff1672f94' },

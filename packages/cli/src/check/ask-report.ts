@@ -1,5 +1,4 @@
 import type { ServicesReport } from '@etcd-ops/actions/check';
-import { judgeApply, judgeNodes, judgeServices } from '@etcd-ops/health';
 import { EtcdOpsError, orError } from '@etcd-ops/core';
 import { natsAccess, readHostFilesFailures, requestOptions, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
 import { findAbsentServices } from '../status/absent-services.ts';
@@ -12,11 +11,8 @@ interface ReportOptions extends NatsOptions, OpsOptions {
   ownStateDir: string;
 }
 
-/**
- * Requests a cluster's status from the daemon or fleet over NATS, for `etcd-ops check`. `pins` lists the IDs of the repository's pins, which
- * show whether an alarm about deleted keys has been cleared.
- */
-export async function askReport(options: ReportOptions, pins: readonly string[] | undefined): Promise<ServicesReport> {
+/** Requests a cluster's report from the daemon or fleet over NATS, for `etcd-ops check`. */
+export async function askReport(options: ReportOptions): Promise<ServicesReport> {
   const { clusterName: cluster, stateDir, ownStateDir } = options;
   const isFleet = options.nats !== undefined;
   const answer = await orError(
@@ -27,14 +23,5 @@ export async function askReport(options: ReportOptions, pins: readonly string[] 
     if (answer.code === 'USAGE') return { problems: [] };
     return { problems: [], absent: await findAbsentServices(answer, { isFleet, stateDir, ownStateDir }) };
   }
-  const [status] = answer.status.clusters;
-  const failures = [...(await readHostFilesFailures(stateDir)), ...(status?.failures ?? [])];
-  return {
-    report: status && reportOf({ ...status, failures }, answer, pins),
-    problems: [
-      ...judgeServices(answer.status.services ?? {}, { isFleet }),
-      ...judgeApply(answer.lastApply),
-      ...judgeNodes(answer.degradedNodes),
-    ],
-  };
+  return { report: reportOf(cluster, answer, await readHostFilesFailures(stateDir)), problems: answer.problems };
 }

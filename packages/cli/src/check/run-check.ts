@@ -7,11 +7,10 @@ import {
   type CheckResult,
   type OffsiteStore,
 } from '@etcd-ops/actions/check';
-import { judgeDisk, readHostDisk, type DescribedProblem, type HealthFacts, type HealthProblem } from '@etcd-ops/health';
-import { databaseBytes, describeEtcd } from '@etcd-ops/health/members';
+import type { DescribedProblem } from '@etcd-ops/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, renderOn } from '@etcd-ops/core';
-import { readDaemonRecord, readFastClockMs, findStateDir } from '@etcd-ops/daemon';
+import { readFastClockMs, findStateDir } from '@etcd-ops/daemon';
 import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { etcdSpecOf, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -21,7 +20,6 @@ import { outcomeRows } from '../output/outcome-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { criticalFailure, describeProblems, renderProblems } from '../output/render-problems.ts';
 import { findHostProblems } from '../status/host-problems.ts';
-import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { askReport } from './ask-report.ts';
@@ -98,24 +96,16 @@ async function runChecks(options: CheckOptions, signal: AbortSignal): Promise<Ch
     changes: options.versions && readsCurrentState ? { sinceMs: options.changesSince } : undefined,
     deletions: options.deletions,
     limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
-    askReport: (pins) => askReport({ ...options, stateDir, ownStateDir }, pins),
-    findHostProblems: async (facts) => [
-      ...(await findDiskProblems(facts, options.clusterName, stateDir)),
-      ...(await findHostProblems(facts, { cluster: options.clusterName, stateDir, ownStateDir })),
-    ],
+    askReport: () => askReport({ ...options, stateDir, ownStateDir }),
+    findHostProblems: (facts) =>
+      findHostProblems(facts, {
+        cluster: options.clusterName,
+        stateDir,
+        ownStateDir,
+        isFleet: options.nats !== undefined,
+      }),
     signal,
   });
-}
-
-/** Returns the disk problems of this host, if its daemon backs up the cluster. */
-async function findDiskProblems(
-  { members }: Pick<HealthFacts, 'members'>,
-  cluster: string,
-  stateDir: string,
-): Promise<HealthProblem[]> {
-  if (!specsOfStateDir(stateDir).some(({ name }) => name === cluster)) return [];
-  const disk = await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes);
-  return judgeDisk(disk, databaseBytes(members && describeEtcd(members)));
 }
 
 /** Removes the error of an unreadable store from the result, if the command ends with that error and therefore prints it anyway. */

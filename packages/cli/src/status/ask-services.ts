@@ -1,4 +1,4 @@
-import { newestProof, reportFromStatus } from '@etcd-ops/health';
+import { findFleetProblems, judgeServices, newestProof, type HealthProblem } from '@etcd-ops/health';
 import {
   askFleetPage,
   askFleetStatus,
@@ -10,6 +10,7 @@ import {
   type Bus,
   type ClusterSpec,
   type FleetAnswer,
+  type StandingFailure,
   type ClusterReport,
   type StatusAnswer,
 } from '@etcd-ops/bus';
@@ -20,10 +21,10 @@ export interface ServicesAnswer {
   status: StatusAnswer;
   /** The specs of up to `SPECS_MAX` clusters of this host's daemon. For a fleet the list is empty. */
   specs: ClusterSpec[];
-  /** The restorer services' reports on the stores, by cluster name. Undefined if no restorer responded. */
-  lines?: Map<string, ClusterReport> | undefined;
-  degradedNodes?: FleetAnswer['degradedNodes'];
-  lastApply?: FleetAnswer['lastApply'];
+  /** The reports that the console and the notifications judge too, by cluster name. */
+  reports: ReadonlyMap<string, ClusterReport>;
+  /** The problems of the daemon or fleet as a whole. */
+  problems: HealthProblem[];
 }
 
 export interface ServicesAddress {
@@ -56,8 +57,16 @@ export async function askServices(address: ServicesAddress): Promise<ServicesAns
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    // The restorer's reports are optional, so a failure to get them is ignored.
-    return { status, specs, ...(await fetchReports(bus, address, status).catch(() => undefined)) };
+    const { reports, ...page } = await fetchReports(bus, address, status).catch((error: unknown) => {
+      // Without a list of the services, NATS has lost its data or its leader, which is reported as such.
+      if (status.services === undefined) return { reports: new Map<string, ClusterReport>() };
+      throw error;
+    });
+    const problems = [
+      ...judgeServices(status.services ?? {}, { isFleet: nats !== undefined }),
+      ...findFleetProblems({ ...page, services: undefined }),
+    ];
+    return { status, specs, reports, problems };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;
@@ -72,36 +81,15 @@ function stoppedMeanwhile(stateDir: string): EtcdOpsError {
   });
 }
 
-/**
- * Merges the status of one cluster with the restorer service's report on its backups. A mass deletion of keys raises an alarm, and the
- * backup from before the deletion is then pinned. The alarm is cleared when that pin is removed, which can be seen only in the repository.
- * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorer service's report.
- */
+/** Returns the report on a cluster, together with the failures that only this host knows. */
 export function reportOf(
-  cluster: StatusAnswer['clusters'][number],
-  { lines }: ServicesAnswer,
-  pins: readonly string[] | undefined,
-): ClusterReport {
-  const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
-  const restorerReport = lines?.get(cluster.cluster);
-  const { repository, store, storeOutage, destinations, mistakenFolders, undelivered, lease, registeredAt } =
-    restorerReport ?? {};
-  const openAlarms = pins === undefined && restorerReport !== undefined ? restorerReport.deletions : deletions;
-  const proven = repository && newestProof({ ...report, repository });
-  return {
-    ...report,
-    ...(proven && { proven }),
-    ...(openAlarms && { deletions: openAlarms }),
-    ...(repository && { repository }),
-    ...(lease && { lease }),
-    ...(registeredAt && { registeredAt }),
-    ...(store && { store }),
-    ...(undelivered && { undelivered }),
-    ...(restorerReport?.hasNoReceiver && { hasNoReceiver: true }),
-    ...(storeOutage && { storeOutage }),
-    ...(destinations && { destinations }),
-    ...(mistakenFolders && { mistakenFolders }),
-  };
+  cluster: string,
+  { reports }: ServicesAnswer,
+  hostFailures: readonly StandingFailure[],
+): ClusterReport | undefined {
+  const report = reports.get(cluster);
+  const proven = report && newestProof(report);
+  return report && { ...report, ...(proven && { proven }), failures: [...hostFailures, ...report.failures] };
 }
 
 async function readSpecs(bus: Bus, { clusters }: StatusAnswer): Promise<ClusterSpec[]> {
@@ -117,15 +105,15 @@ async function fetchReports(
   bus: Bus,
   { cluster, named = cluster }: ServicesAddress,
   { clusters }: StatusAnswer,
-): Promise<Pick<ServicesAnswer, 'lines' | 'degradedNodes' | 'lastApply'>> {
-  const lines = new Map<string, ClusterReport>();
+): Promise<Pick<ServicesAnswer, 'reports'> & FleetAnswer> {
+  const reports = new Map<string, ClusterReport>();
   let page: FleetAnswer | undefined;
   // `confirm` makes the restorer read the named cluster's repository again, or with `true` those with the oldest cache entries.
   const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
   do {
     page = await askFleetPage(bus, { after: page?.next, confirm });
-    for (const restorerReport of page.clusters) lines.set(restorerReport.cluster, restorerReport);
-    if (cluster !== undefined && lines.has(cluster)) break;
+    for (const report of page.clusters) reports.set(report.cluster, report);
+    if (cluster !== undefined && reports.has(cluster)) break;
   } while (page.next !== undefined);
-  return { lines, degradedNodes: page.degradedNodes, lastApply: page.lastApply };
+  return { ...page, reports };
 }

@@ -26,6 +26,8 @@ export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
   failures: (StandingFailure & { remedy: string })[];
 } & RepositoryAnswer;
 
+export type UnjudgedStatus = Omit<ClusterStatus, 'verdict' | 'outcomes' | 'problems' | 'invariants'>;
+
 export interface Status extends Pick<StatusAnswer, 'oldRestores'> {
   /** The worst verdict of all clusters and of the services. */
   verdict: HealthLevel;
@@ -40,7 +42,7 @@ export function describeCluster(
   reported: ReportedCluster,
   nowMs: number,
   repository: RepositoryAnswer,
-): Omit<ClusterStatus, 'verdict' | 'outcomes' | 'problems' | 'invariants'> {
+): UnjudgedStatus {
   const { owner, schedules, failures = [], events, position } = reported;
   const { revision, headRevision, lagMs } = owner?.capture ?? {};
   // The seconds are rounded to one decimal place.

@@ -28,9 +28,7 @@ export class DetailRows {
 
   /** Returns what a running daemon and the repository report. */
   live(): Row[] {
-    const { position, next = {}, last } = this.#cluster;
-    // Older versions of the restorer service report only `position`, so it is used if `durable` is missing.
-    const stored = this.#cluster.durable ?? (position && { ...position, at: position.updatedAt });
+    const { durable: stored, next = {}, last } = this.#cluster;
     const texts = this.#texts;
     const durable = stored && texts.revisionOf(stored.revision, stored.timeline, this.#formatWhen(stored.at));
     return [

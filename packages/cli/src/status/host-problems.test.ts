@@ -29,6 +29,9 @@ test.for<[string, string[]]>([
 test('what one-off backups have set aside is reported, although no daemon has left a record', async () => {
   await using dir = tempDir();
   mkdirSync(dir.file('nats', 'jetstream.set-aside-1-backlog'), { recursive: true });
-  const problems = await findHostProblems({}, { cluster: 'prod', stateDir: dir.path, ownStateDir: dir.path });
+  const problems = await findHostProblems(
+    {},
+    { cluster: 'prod', stateDir: dir.path, isFleet: false, ownStateDir: dir.path },
+  );
   expect(problems.map(({ id }) => id)).toEqual(['nats-set-aside']);
 });

@@ -1,5 +1,13 @@
 import { hostname } from 'node:os';
-import { readFingerprints, type HealthFacts, type HealthProblem, type Lease } from '@etcd-ops/health';
+import { databaseBytes, describeEtcd } from '@etcd-ops/health/members';
+import {
+  judgeDisk,
+  readFingerprints,
+  readHostDisk,
+  type HealthFacts,
+  type HealthProblem,
+  type Lease,
+} from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { FenceFiles } from '@etcd-ops/writer';
@@ -10,17 +18,31 @@ import type { RepositoryReading } from './repository-status.ts';
 
 /** Returns a cluster's problems that this host shows. `ownStateDir` comes from the host's settings; `lease` is unset for a past state. */
 export async function findHostProblems(
-  { report, backups, lease }: Pick<HealthFacts, 'report' | 'backups'> & { lease?: Lease | undefined },
-  { cluster, stateDir, ownStateDir }: { cluster: string; stateDir: string; ownStateDir: string },
+  {
+    report,
+    members,
+    backups,
+    lease,
+  }: Pick<HealthFacts, 'report' | 'members' | 'backups'> & { lease?: Lease | undefined },
+  {
+    cluster,
+    stateDir,
+    ownStateDir,
+    isFleet,
+  }: { cluster: string; stateDir: string; ownStateDir: string; isFleet: boolean },
 ): Promise<HealthProblem[]> {
+  const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
+  const hasDaemon = !isFleet && (report ?? spec) !== undefined;
+  const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
+  const ofDisk = judgeDisk(disk, databaseBytes(members ? describeEtcd(members) : report?.capture?.etcd));
   // With a report, the daemon is active and reports most problems itself.
   if (report !== undefined) {
-    return [...(await readStateProblems(stateDir)), ...(await findEditedFile(ownStateDir, cluster))];
+    return [...ofDisk, ...(await readStateProblems(stateDir)), ...(await findEditedFile(ownStateDir, cluster))];
   }
-  const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
   // A directory that only one-off backups use has no record of a daemon.
   const isOwn = spec !== undefined || readDaemonRecord(stateDir) === undefined;
   const problems = [
+    ...ofDisk,
     ...(isOwn ? await readStateProblems(stateDir) : []),
     ...(spec === undefined ? [] : await findInactiveDaemonProblems(spec, backups, stateDir)),
   ];

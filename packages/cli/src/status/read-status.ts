@@ -9,18 +9,14 @@
  * `judgeCluster` derives the verdict and the problems from these sources. If a source is unreachable, the values that depend on it are shown
  * as unknown. A cluster that appears in no source is not shown.
  */
-import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
+import { askMembers, describeMembers } from '@etcd-ops/health/members';
 import {
   compareChain,
   groupOf,
   judgeAbsence,
   judgeCluster,
-  judgeDisk,
-  judgeApply,
   judgeFleet,
   judgeMemberDisks,
-  judgeNodes,
-  judgeServices,
   readHostDisk,
   withStoredEnd,
   type AbsentServices,
@@ -42,7 +38,13 @@ import { describeStore } from '../store/locations.ts';
 import { findRecovery } from '../store/recovery-note.ts';
 import { findAbsentServices } from './absent-services.ts';
 import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
-import { describeCluster, withPinsLeft, type ClusterStatus, type Status } from './cluster-status.ts';
+import {
+  describeCluster,
+  withPinsLeft,
+  type ClusterStatus,
+  type Status,
+  type UnjudgedStatus,
+} from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
 import { findHostProblems, findRemovedCluster } from './host-problems.ts';
@@ -115,8 +117,7 @@ export async function readStatus(
   // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
   const isDownForFullDisk = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
   const absenceProblems = isDownForFullDisk ? [] : (absence?.problems ?? []);
-  const serviceProblems = answer === undefined ? absenceProblems : judgeServices(services ?? {}, { isFleet });
-  const fleetProblems = hasEmptyNats ? emptyNatsProblems(rememberedSpecs) : serviceProblems;
+  const fleetProblems = hasEmptyNats ? emptyNatsProblems(rememberedSpecs) : (answer?.problems ?? absenceProblems);
   const context: StatusContext = {
     ...repositories,
     hasAnswer: answer !== undefined,
@@ -151,9 +152,8 @@ export async function readStatus(
         : storedCluster(one, absence?.ofClusters[index] ?? [], context),
     ),
   ]);
-  const problems = [...fleetProblems, ...judgeApply(answer?.lastApply), ...judgeNodes(answer?.degradedNodes)];
   const statuses = clusters.map((cluster) => cluster.status);
-  const fleet = judgeFleet(problems, statuses, { nowMs: Date.now() });
+  const fleet = judgeFleet(fleetProblems, statuses, { nowMs: Date.now() });
   const status: Status = {
     verdict: fleet.verdict,
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
@@ -175,7 +175,7 @@ async function storedCluster(
   leaseProblems: readonly HealthProblem[],
   context: StatusContext,
 ): Promise<ShownCluster> {
-  const { options, language, specs, stateDir, ownStateDir } = context;
+  const { options, specs } = context;
   const { cluster: name, backups } = reading;
   const ownSpec = specs.find((spec) => spec.name === name);
   const isCurrentState = options.storeAsOf === undefined;
@@ -185,40 +185,20 @@ async function storedCluster(
   const observedProblems = [
     ...(reading.remote?.found ?? []),
     ...(reading.replicas?.problems ?? []),
-    ...judgeDisk(ownSpec && context.disk, databaseBytes(members && describeEtcd(members))),
     ...(await findMemberDiskProblems(ownSpec, members, context)),
-    ...(await findHostProblems({ backups, lease }, { cluster: name, stateDir, ownStateDir })),
+    ...(await findHostProblems({ members, backups, lease }, { ...context, cluster: name })),
   ];
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isCurrentState ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const removalProblems = isCurrentState && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
   // The removal of the cluster from the daemon explains the state of the lease, so it replaces the lease's problems.
   const found = [...(removalProblems.length === 0 ? leaseProblems : removalProblems), ...observedProblems];
-  const facts = {
-    ...reading.remote,
-    recovery,
-    backups,
-    members,
-    compared,
-    found,
-    fleetProblems: context.fleetProblems,
-  };
-  const { verdict, outcomes, invariants, problems: judged } = judgeCluster(facts, { nowMs: Date.now() });
+  const facts = { ...reading.remote, recovery, backups, members, compared, found };
   const isPlaceholderName = name === DEFAULT_CLUSTER && ownSpec === undefined && !hasBackups(reading);
-  const problems = describeProblems(
-    judged,
-    isPlaceholderName ? undefined : name,
-    language,
-    missingKeyFacts(reading, context),
-  );
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
   const { destinations = [] } = reading.replicas ?? {};
   const status = {
     cluster: name,
-    verdict,
-    outcomes,
-    problems,
-    invariants,
     last: {},
     failures: [],
     ...reading.status,
@@ -226,8 +206,27 @@ async function storedCluster(
     ...etcd,
     ...(destinations.length > 0 && { destinations }),
   };
-  const groups = judged.map((problem) => groupOf(problem));
-  return { status, facts, groups, title: isPlaceholderName ? describeStore({ ...options }) : undefined };
+  return withHealth(
+    { status, facts, title: isPlaceholderName ? describeStore({ ...options }) : undefined },
+    reading,
+    context,
+  );
+}
+
+/** Judges a cluster, and adds the result to its status. */
+function withHealth(
+  { status, facts, title }: Pick<ShownCluster, 'facts' | 'title'> & { status: UnjudgedStatus },
+  reading: RepositoryReading | undefined,
+  { options, stateDir, language, fleetProblems }: StatusContext,
+): ShownCluster {
+  const { verdict, outcomes, invariants, problems } = judgeCluster({ ...facts, fleetProblems }, { nowMs: Date.now() });
+  const key = options.identityFile ?? options.identityCommand ?? readDaemonRecord(stateDir)?.identityFiles;
+  const lacksKey = reading?.isEncrypted === true && key === undefined;
+  const described = describeProblems(problems, title === undefined ? status.cluster : undefined, language, {
+    lacksKey,
+  });
+  const groups = problems.map((problem) => groupOf(problem, facts.report));
+  return { status: { ...status, verdict, outcomes, problems: described, invariants }, facts, groups, title };
 }
 
 /**
@@ -276,35 +275,27 @@ async function reportedCluster(
   const compared = spec && isActiveRepository ? await compareChain(spec, members, backups) : undefined;
   const nowMs = Date.now();
   const recovery = context.isFleet ? undefined : await readHostRecovery(name, nowMs);
-  const report = reportOf(reported, answer, pins);
-  const { stateDir } = context;
+  const report = reportOf(name, answer, hostFailures);
   const facts = {
     recovery,
     report: context.isEmpty ? undefined : report,
     lease: reading?.remote?.lease,
-    fleetProblems: context.fleetProblems,
     members,
     backups,
     compared,
     found: [
-      ...(await findHostProblems({ report }, { cluster: name, stateDir, ownStateDir: stateDir })),
-      ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : clusterAnswer.owner?.capture?.etcd)),
+      ...(await findHostProblems({ report, members }, { ...context, cluster: name, ownStateDir: context.stateDir })),
       ...(await findMemberDiskProblems(spec, members, context)),
     ],
   };
-  const { verdict, outcomes, invariants, problems: judged } = judgeCluster(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...retentionOf(reading, spec),
     ...(clusterAnswer.destinations && { destinations: withReceipts(clusterAnswer.destinations, reading?.replicas) }),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
-    verdict,
-    outcomes,
-    problems: describeProblems(judged, name, context.language, missingKeyFacts(reading, context)),
-    invariants,
   };
-  return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
+  return withHealth({ status, facts }, reading, context);
 }
 
 /**
@@ -333,12 +324,4 @@ function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec)
     location: reading?.location,
   });
   return retention === undefined ? {} : { retention };
-}
-
-function missingKeyFacts(
-  reading: RepositoryReading | undefined,
-  { options, stateDir }: StatusContext,
-): { lacksKey: boolean } {
-  const key = options.identityFile ?? options.identityCommand ?? readDaemonRecord(stateDir)?.identityFiles;
-  return { lacksKey: reading?.isEncrypted === true && key === undefined };
 }

@@ -46,6 +46,8 @@ const WELL = {
   restoreMs: 61_000,
 };
 
+const UNKNOWN = judgeCluster({}, { nowMs: NOW }).outcomes;
+
 function described(problems: HealthProblem[], cluster: string | undefined, language: Language) {
   return describeProblems(
     problems.map((one) => judgeProblem(one, NOW)),
@@ -239,11 +241,9 @@ test('the details have the range, the size and lasting errors', () => {
   expect(rows.get('stored')).toBe('1 full snapshot, 2 deltas, 3.0 MB in Local /bak; 1 incomplete full snapshot');
 });
 
-test('after deltas were turned off, the newest full is what is durable', () => {
-  const position = { version: 1 as const, timeline: 1, revision: 7, digest: null, sequence: 3, updatedAt: iso(90_000) };
+test('the details say how far the store reaches', () => {
   const durable = { timeline: 1, revision: 9, at: iso(60) };
-  expect(rowsOf({ position }).get('in the store')).toContain('revision 7');
-  expect(rowsOf({ position, durable }).get('in the store')).toMatch(/^revision 9 .*\(60 s ago\)$/);
+  expect(rowsOf({ durable }).get('in the store')).toMatch(/^revision 9 .*\(60 s ago\)$/);
 });
 
 test('reports TTLs until they are stored, because a restore would lack them', () => {
@@ -281,7 +281,7 @@ test('a failed task does not imply missing backups when the repository was not r
 test('changes are called not stored only when that is known', () => {
   const end = { timeline: 1, revision: 2_000 };
   const labelOf = (missing: Warning): string | undefined => {
-    const { status } = shown({ repository: { ...WELL, missing } });
+    const { status } = shown({ repository: { ...WELL, missing }, outcomes: UNKNOWN });
     return /^(not uploaded|may be missing) /m.exec(render([{ status, facts: { backups: BACKUPS } }]))?.[1];
   };
   expect(labelOf(new Warning('writerSilent', { ...end, heard: { host: 'ops1', at: iso(63) } }))).toBe('may be missing');
@@ -292,7 +292,7 @@ test('the advice on a daemon that reports late waits until its record has expire
   const missing = new Warning('writerSilent', { timeline: 1, revision: 2_000, heard: { host: 'ops1', at: iso(63) } });
   const writer = { host: 'ops1', renewedAt: iso(63), seenAt: iso(63) };
   const onWorkstation = (more: object, verbose = false): string => {
-    const { status } = shown({ repository: { ...WELL, missing, ...more } });
+    const { status } = shown({ repository: { ...WELL, missing, ...more }, outcomes: UNKNOWN });
     return render([{ status, facts: { backups: BACKUPS } }], { verbose });
   };
   expect(onWorkstation({ writer })).toMatch(/^daemon +on ops1, last reported .* \(63 s ago\)$/m);

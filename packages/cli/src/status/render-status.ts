@@ -10,7 +10,6 @@ import {
   type HealthFacts,
 } from '@etcd-ops/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
-import type { Warning } from '@etcd-ops/core';
 import { displayWidth, OUTCOME_IDS, OUTCOME_TEXTS, warningTexts, type Language } from '@etcd-ops/texts';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
 import { outcomeRows } from '../output/outcome-rows.ts';
@@ -168,22 +167,12 @@ function describeUnknown({ status: { outcomes } }: ShownCluster, language: Langu
   return clauses.length === 0 ? '' : STATUS_TEXTS[language].whether(clauses);
 }
 
-/**
- * Returns the warning that changes are missing from the backups. The warning is derived from the writer record in the repository. If the
- * daemon has just reported its status directly, that report takes precedence over the record.
- */
-function missingChangesWarning({ status: { repository, outcomes }, facts }: ShownCluster): Warning | undefined {
-  const isOutdated =
-    facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || outcomes.current === 'good');
-  return isOutdated ? undefined : repository?.missing;
-}
-
 /** Returns the summary rows: the newest restorable point in time, the last test restore, and how long a recovery takes. */
 function summarize(cluster: ShownCluster, options: RenderOptions): { restorable: Row; others: Row[] } {
   const { nowMs, language, verbose } = options;
   const texts = STATUS_TEXTS[language];
   const at = (time: string): string => texts.at(time, nowMs);
-  const { repository, retention } = cluster.status;
+  const { repository, retention, outcomes } = cluster.status;
   const { report } = cluster.facts;
   const provenInReport = report?.proven?.verdict === 'failed' ? undefined : report?.proven;
   const isUnknown = hasUnreadProofs(cluster.facts);
@@ -193,10 +182,9 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
     (provenInReport?.revision === undefined ? undefined : { at: provenInReport.at, revision: provenInReport.revision });
   // The active daemon gets a row only if it has not answered itself, as when it runs on another host.
   const writer = report === undefined ? repository?.writer : undefined;
-  const warning = missingChangesWarning(cluster);
-  // Show no warning if the daemon is only late in renewing its record in the repository, and the record has not expired. The table row
-  // about the daemon already shows when the daemon last reported.
-  const missing = warning?.id === 'writerSilent' && writer !== undefined && !verbose ? undefined : warning;
+  // The warning follows from the writer record. A daemon that has answered, or is only late with its renewal, is not called silent.
+  const isLate = repository?.missing?.id === 'writerSilent' && (report ?? (verbose ? undefined : writer)) !== undefined;
+  const missing = outcomes.current === 'good' || isLate ? undefined : repository?.missing;
   // Only `changesNotStored` means that changes are certainly missing. The other warnings say that the daemon has not confirmed that the
   // backups are up to date.
   const missingLabel = missing?.id === 'changesNotStored' ? texts.rows.missing : texts.rows.maybeMissing;

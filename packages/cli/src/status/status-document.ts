@@ -5,7 +5,14 @@ import {
   verdictResultSchema,
   verdictSchema,
 } from '@etcd-ops/health';
-import { oldRestoresSchema, rawSummarySchema, standingAlarmsSchema } from '@etcd-ops/bus';
+import {
+  lastDoneSchema,
+  mirrorReportSchema,
+  oldRestoresSchema,
+  positionSchema,
+  schedulesSchema,
+  standingAlarmsSchema,
+} from '@etcd-ops/bus';
 import { z } from 'zod';
 import { shownRetentionSchema } from '../retention/retention-documents.ts';
 
@@ -44,15 +51,7 @@ export const statusSchema = z.object({
           z.object({
             name: z.string(),
             store: z.string(),
-            last: z
-              .object({
-                version: z.int(),
-                taskId: z.string(),
-                finishedAt: z.string(),
-                ok: z.boolean(),
-                summary: rawSummarySchema,
-                tick: z.string().optional(),
-              })
+            last: lastDoneSchema
               .describe(
                 'the most recent copy run; `tick` is the time of the last successful run. Everything uploaded before that time has been copied',
               )
@@ -104,19 +103,7 @@ export const statusSchema = z.object({
             .optional(),
         })
         .optional(),
-      position: z
-        .object({
-          version: z.int(),
-          timeline: z.int(),
-          revision: z.int(),
-          digest: z.string().nullable(),
-          sequence: z.int(),
-          updatedAt: z.string(),
-          clusterId: z.string().optional(),
-          deltaKey: z.string().optional(),
-        })
-        .describe('the position at which the next delta (incremental backup) begins')
-        .optional(),
+      position: positionSchema.describe('the position at which the next delta (incremental backup) begins').optional(),
       durable: z
         .object({
           timeline: z.int(),
@@ -131,31 +118,14 @@ export const statusSchema = z.object({
         .optional(),
       mirrors: z
         .array(
-          z.object({
-            version: z.int(),
-            name: z.string(),
-            at: z.string(),
+          mirrorReportSchema.extend({
             state: z.string().describe('copying, following or paused'),
-            target: z.string(),
-            timeline: z.int().optional(),
             revision: z.int().describe('the target has every change up to this revision').optional(),
-            behindRevisions: z.int().optional(),
-            lagMs: z.number().optional(),
-            delayMs: z.number().optional(),
-            compared: z.object({ at: z.string(), differences: z.int() }).optional(),
           }),
         )
         .optional(),
       deletions: standingAlarmsSchema.describe('alarms of the last day, newest first').optional(),
-      schedules: z
-        .object({
-          timezone: z.string(),
-          full: z.string(),
-          deltaPeriodMs: z.number(),
-          gcPeriodMs: z.number(),
-          defrag: z.string().optional(),
-        })
-        .optional(),
+      schedules: schedulesSchema.optional(),
       retention: shownRetentionSchema.optional(),
       lag: z.object({ revisions: z.int(), seconds: z.number() }).optional(),
       backlog: z.object({ messages: z.int() }).optional(),

@@ -199,6 +199,7 @@ function judgeChains({ damaged, later, end, gaps, chain }: BackupFacts): HealthP
 function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProblem {
   const state = {
     before,
+    foundAt: now.time,
     isSameTimeline: now.timeline === before.timeline,
     ...(pin === undefined ? {} : { pin }),
     ...(isOpen && { isOpen }),

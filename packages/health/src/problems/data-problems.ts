@@ -23,6 +23,8 @@ export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 /** The cluster's state before a data loss. It is available only to a process that has read the repository. */
 interface Before {
   before?: Pick<LostState['before'], 'revision' | 'timeline'>;
+  /** The time of the full snapshot that revealed the loss. */
+  foundAt?: string;
   pin?: string;
   /** True if the loss did not start a new timeline. The state before the loss is then not pinned. */
   isSameTimeline?: boolean;
@@ -43,7 +45,6 @@ const HISTORY_LOST = { en: 'etcd restarted without its previous data.', zh: 'etc
 /** The message and advice for each health problem about lost or deleted keys. A pin stops retention from deleting the earlier state. */
 export const DATA_PROBLEMS = {
   'keys-lost': problemKind<{ keys: number; keysBefore: number } & Before>({
-    state: 'keys-lost',
     page: 'diverged.md#most-keys-are-gone',
     describe: ({ keys, keysBefore, ...before }) => ({
       message:

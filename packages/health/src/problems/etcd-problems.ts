@@ -86,7 +86,6 @@ function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts
 export const ETCD_PROBLEMS = {
   /** A split brain. Each entry of `sides` lists the member names of one of the separate clusters. */
   split: problemKind<{ sides: string[][]; states?: SideOutline[] }>({
-    state: 'corrupt',
     page: 'members-split.md',
     describe: ({ sides, states = [] }) => {
       const names = sides.map((members) => members.join('+'));
@@ -106,7 +105,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'no-quorum': outageKind<Voters>({
-    state: 'no-quorum',
     page: QUORUM_PAGE,
     describe: (facts) => {
       const down = joinNames(facts.members);
@@ -130,7 +128,6 @@ export const ETCD_PROBLEMS = {
 
   /** The error is not called `failure`, because a problem with a `failure` counts as a consequence of an outage. */
   'etcd-unreachable': outageKind<{ reason?: Failure; isNeverReached?: true }>({
-    state: 'not-captured',
     page: QUORUM_PAGE,
     describe: ({ reason, isNeverReached }) => {
       const message = describeSilence(reason);
@@ -150,7 +147,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'majority-elsewhere': problemKind<{ members: string[] }>({
-    state: 'member-down',
     page: MEMBER_PAGE,
     describe: ({ members }) => ({
       message: {
@@ -167,7 +163,6 @@ export const ETCD_PROBLEMS = {
 
   /** If `alerted` is set, the only evidence is a daemon's alert, and no member was queried. */
   'quorum-unknown': outageKind<Voters & { alerted?: { isOfRecovery: boolean } }>({
-    state: 'quorum-unknown',
     page: QUORUM_PAGE,
     describe: (facts) =>
       facts.alerted?.isOfRecovery === true
@@ -191,7 +186,6 @@ export const ETCD_PROBLEMS = {
 
   /** `members` lists the members whose data differs from the majority's. It is empty if they have not been identified. */
   corrupt: problemKind<{ members: string[] }>({
-    state: 'corrupt',
     page: MEMBER_PAGE,
     describe: ({ members }) =>
       members.length === 0
@@ -214,7 +208,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'refuses-writes': problemKind({
-    state: 'refuses-writes',
     page: SPACE_PAGE,
     describe: () => ({
       message: {
@@ -256,7 +249,6 @@ export const ETCD_PROBLEMS = {
    * `foreign` lists those at whose address a different cluster runs, and `hanging` those that accept connections but do not respond.
    */
   'member-down': problemKind<Voters & { cutOff: string[]; foreign?: string[]; hanging?: string[] }>({
-    state: 'member-down',
     page: MEMBER_PAGE,
     describe: ({ members, cutOff, voters, foreign = [], hanging = [] }) => {
       const stopped = members.filter((name) => !cutOff.includes(name));
@@ -295,7 +287,6 @@ export const ETCD_PROBLEMS = {
   }),
 
   'almost-full': problemKind<{ bytes: number; quotaBytes: number }>({
-    state: 'almost-full',
     page: SPACE_PAGE,
     describe: ({ bytes, quotaBytes }) => {
       const percent = formatCount(Math.floor((bytes / Math.max(1, quotaBytes)) * 100));

@@ -1,4 +1,4 @@
-import { INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { PolicySettings } from '@etcd-ops/core';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
@@ -15,8 +15,8 @@ const TAKE_FULL = {
   command: ['snapshot', '--once', '--like-daemon'],
 };
 
-/** The texts for a failed invariant that no other problem explains. The other invariants get a general text. */
-const UNEXPLAINED: Partial<Record<InvariantId, ProblemTexts>> = {
+/** The texts for a failed invariant that no other problem explains. */
+const UNEXPLAINED: Readonly<Record<'chain' | 'history', ProblemTexts>> = {
   chain: {
     message: { en: 'The newest state cannot be restored from the store.', zh: '无法从存储恢复最新的状态。' },
     ...TAKE_FULL,
@@ -136,19 +136,9 @@ function describePendingRetention({ host, destination, retentions, isEdit, isUnk
 /** The message and advice for problems in which the backups or notifications are not as configured. */
 export const INVARIANT_PROBLEMS = {
   /** Reports a failed invariant that no other problem explains. */
-  'invariant-broken': problemKind<{ invariant: InvariantId }>({
+  'invariant-broken': problemKind<{ invariant: keyof typeof UNEXPLAINED }>({
     page: INVARIANTS_PAGE,
-    describe: ({ invariant }) => {
-      const { en, zh } = INVARIANT_TEXTS[invariant];
-      return (
-        UNEXPLAINED[invariant] ?? {
-          message: { en: `The check that ${en} has failed for an unknown reason.`, zh: `“${zh}”不成立，原因未知。` },
-          advice: { en: '', zh: '' },
-          lead: { en: 'Test etcd and the store:', zh: '请检查 etcd 与存储：' },
-          command: ['check'],
-        }
-      );
-    },
+    describe: ({ invariant }) => UNEXPLAINED[invariant],
   }),
 
   'recipients-changed': problemKind<{ recipients: string[] }>({

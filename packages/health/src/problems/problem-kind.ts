@@ -7,31 +7,6 @@ import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 export const SEVERITIES = ['critical', 'warning'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/**
- * The cluster states that the HTTP API and the operator report. Each problem may map to one of these states. If a cluster's problems map to
- * several states, the state that comes first in this list is reported. Programs depend on these names and their order, so a new kind of
- * problem must use an existing state or none.
- */
-export const CLUSTER_STATES = [
-  'no-quorum',
-  'quorum-unknown',
-  'corrupt',
-  'refuses-writes',
-  'keys-lost',
-  'no-answer',
-  'not-captured',
-  'first-backup',
-  'not-stored',
-  'backup-fails',
-  'proof-failed',
-  'member-down',
-  'almost-full',
-  'task-fails',
-  'not-proven',
-  'fine',
-] as const;
-export type ClusterState = (typeof CLUSTER_STATES)[number];
-
 export interface ProblemTexts {
   /** One sentence that says what is wrong. It must not say how long ago something happened, so that it changes only with the facts. */
   message: LocalizedText;
@@ -49,7 +24,6 @@ export interface ProblemTexts {
 }
 
 export interface ProblemKind<Facts> {
-  state?: ClusterState;
   /** The page or section of the manual, as a path below `docs/operations`. The Chinese translation of the page has the same anchor. */
   page: `${string}.md${string}`;
   describe: (facts: Facts) => ProblemTexts;

@@ -52,3 +52,26 @@ export function mostUrgentFirst(problems: readonly JudgedProblem[]): JudgedProbl
     SEVERITIES.indexOf(severity) * PROBLEM_IDS.length + PROBLEM_IDS.indexOf(id);
   return problems.toSorted((left, right) => rank(left) - rank(right));
 }
+
+/** The name under which the HTTP API and the operator report a problem, most important first. Programs depend on the names and the order. */
+export const PROBLEM_STATES = new Map<ProblemId, ProblemId>([
+  ['no-quorum', 'no-quorum'],
+  ['quorum-unknown', 'quorum-unknown'],
+  ['split', 'corrupt'],
+  ['corrupt', 'corrupt'],
+  ['refuses-writes', 'refuses-writes'],
+  ['keys-lost', 'keys-lost'],
+  ['no-answer', 'no-answer'],
+  ['etcd-unreachable', 'not-captured'],
+  ['not-captured', 'not-captured'],
+  ['first-backup', 'first-backup'],
+  ['not-stored', 'not-stored'],
+  ['repository-gone', 'backup-fails'],
+  ['backup-fails', 'backup-fails'],
+  ['proof-failed', 'proof-failed'],
+  ['majority-elsewhere', 'member-down'],
+  ['member-down', 'member-down'],
+  ['almost-full', 'almost-full'],
+  ['task-fails', 'task-fails'],
+  ['not-proven', 'not-proven'],
+]);

@@ -166,7 +166,6 @@ export const REPOSITORY_PROBLEMS = {
    * the exit code of `check` depend on the id `proof-failed`.
    */
   'proof-failed': problemKind<{ reason?: LocalizedText | undefined; damage?: FoundDamage | undefined }>({
-    state: 'proof-failed',
     page: 'proofs.md#a-proof-failed',
     describe: ({ reason, damage }) =>
       damage !== undefined
@@ -185,7 +184,6 @@ export const REPOSITORY_PROBLEMS = {
   }),
 
   'not-proven': problemKind<{ limitMs: number }>({
-    state: 'not-proven',
     page: 'proofs.md#test-the-backups-by-hand',
     describe: ({ limitMs }) => ({
       message: {

@@ -361,7 +361,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'repository-gone': problemKind<{ destination?: string }>({
-    state: 'backup-fails',
     page: 'monitoring.md#the-backups-are-gone',
     describe: ({ destination }) => {
       const restorable =
@@ -382,7 +381,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'not-captured': problemKind<{ failure?: FailedTask }>({
-    state: 'not-captured',
     page: CAPTURE_PAGE,
     describe: ({ failure }) =>
       failure === undefined
@@ -402,7 +400,6 @@ export const SERVICE_PROBLEMS = {
 
   /** `limitMs` is set if the user specified the limit. `isQueued` is set if the changes are known to reach NATS. */
   'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number; isQueued?: boolean }>({
-    state: 'not-stored',
     page: STALLED_PAGE,
     describe: ({ failure, limitMs, isQueued = false }) => {
       const late =
@@ -422,13 +419,11 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'backup-fails': problemKind<{ failure: FailedTask }>({
-    state: 'backup-fails',
     page: STALLED_PAGE,
     describe: describeFailedTask,
   }),
 
   'no-answer': problemKind({
-    state: 'no-answer',
     page: CAPTURE_PAGE,
     describe: () => ({
       message: {
@@ -442,7 +437,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'task-fails': problemKind<{ failure: FailedTask }>({
-    state: 'task-fails',
     page: STALLED_PAGE,
     describe: describeFailedTask,
   }),
@@ -463,7 +457,6 @@ export const SERVICE_PROBLEMS = {
   }),
 
   'first-backup': problemKind({
-    state: 'first-backup',
     page: STALLED_PAGE,
     describe: () => ({
       message: { en: 'The first full snapshot has not been uploaded yet.', zh: '首个全量备份尚未上传。' },

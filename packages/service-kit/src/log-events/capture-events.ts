@@ -95,7 +95,6 @@ export const CAPTURE_EVENTS = {
     'The event stream is full: capture waits until deltas are stored',
     'Check why the uploader services are not uploading deltas (incremental backups).',
   ],
-  'start-not-recorded': ['debug', 'Could not record when capture began to start'],
   'members-unseen': ['debug', 'Could not read the state of the members'],
   'facts-unseen': ['debug', 'Could not read the compact revision and size of the member'],
   'facts-not-stored': ['debug', 'Could not store the compact revision and size of the member'],

@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FailureDescription } from '@etcd-ops/texts/failures';
 import {
-  clusterState,
   currentEtcd,
   describeProblem,
   findFleetProblems,
@@ -28,6 +27,7 @@ import {
 } from '@etcd-ops/http-api';
 import { nextTicks } from '@etcd-ops/service-kit/schedules';
 import { HEALTH_LEVELS, type Language } from '@etcd-ops/texts';
+import { clusterState } from './cluster-state.ts';
 import type { FleetReports } from './fleet-lines.ts';
 
 /** `tick` is the first scheduled time after `fromMs`, so it is the answer for any time in between. */

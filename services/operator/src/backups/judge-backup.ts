@@ -3,7 +3,7 @@ import {
   fails,
   judgeCluster,
   judgeFleet,
-  kindOf,
+  PROBLEM_STATES,
   ruleOf,
   type Health,
   type HealthProblem,
@@ -136,7 +136,7 @@ function readinessOf(
     return { status: 'Unknown', reason: 'StoreUnreadable', message };
   }
   if (outcomes.current === 'unknown') return noEvidence(outcomes);
-  const notable = unexplained.find((one) => isCritical(one) || kindOf(one.id).state !== undefined);
+  const notable = unexplained.find((one) => isCritical(one) || PROBLEM_STATES.has(one.id));
   const reason = notable === undefined ? (task?.reason ?? 'Current') : readyReasonOf(notable);
   return { status: 'True', reason, message: `Backups are current.\n${message}`.trim() };
 }
@@ -150,7 +150,7 @@ function isOpenLoss({ facts }: HealthProblem): boolean {
 function readyReasonOf(problem: HealthProblem): string {
   const { id } = problem;
   if (isOpenLoss(problem)) return 'KeysLost';
-  return id === 'no-backup' ? 'NothingRestorable' : reasonOf(kindOf(id).state ?? id);
+  return id === 'no-backup' ? 'NothingRestorable' : reasonOf(PROBLEM_STATES.get(id) ?? id);
 }
 
 /** Returns why the backup cannot be assessed: its spec is not accepted, it is suspended, or the services do not answer. */

@@ -7,6 +7,8 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 const TIMEOUT_MS = 10_000;
 /** How long a report waits for a lease. If the store is slower, the result goes into the next report. */
 const WAIT_MS = 500;
+/** A step of the clock makes every report look old. The services report again within this time, and until then no lease confirms an age. */
+const STEP = { ms: 10_000, settleMs: 45_000 };
 const READS = { readsAhead: 8 };
 
 interface LeaseState {
@@ -23,12 +25,19 @@ export class LeaseReadings {
   readonly #context: Pick<ServiceContext, 'bus' | 'clusters' | 'openStore'>;
   #states = new Map<string, LeaseState>();
   #reading: Promise<unknown> | undefined;
+  #clock = { aheadMs: Date.now() - monotonicMs(), steppedMs: -Infinity };
 
   constructor(context: Pick<ServiceContext, 'bus' | 'clusters' | 'openStore'>) {
     this.#context = context;
   }
 
   async addTo(reports: readonly ClusterReport[], nowMs: number): Promise<ClusterReport[]> {
+    const aheadMs = nowMs - monotonicMs();
+    this.#clock = {
+      aheadMs,
+      steppedMs: aheadMs - this.#clock.aheadMs > STEP.ms ? monotonicMs() : this.#clock.steppedMs,
+    };
+    if (monotonicMs() - this.#clock.steppedMs < STEP.settleMs) return [...reports];
     const fresh = (): LeaseState => ({ wantedMs: monotonicMs(), readMs: -Infinity, fields: {} });
     const behind = reports.filter((report) => seemsBehind(report, nowMs)).map(({ cluster }) => cluster);
     this.#states = new Map(behind.map((cluster) => [cluster, this.#states.get(cluster) ?? fresh()]));

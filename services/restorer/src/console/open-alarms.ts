@@ -1,5 +1,5 @@
 import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
-import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/health';
+import { summarizeAlarms } from '@etcd-ops/health';
 import { monotonicMs, stretched, withTimeout, type PinRecord } from '@etcd-ops/core';
 
 /** The minimum interval between two reads of a cluster's pins. Each read lists a folder, and the Kubernetes operator polls constantly. */
@@ -104,5 +104,8 @@ export class OpenAlarms {
 
 /** Returns the current alarms whose deletion has not been undone, newest first. */
 function notUndone(watch: DeletionWatch, nowMs: number): DeletionAlarm[] {
-  return alarmsNotUndone(standingAlarms(watch, nowMs)?.alarms ?? [], nowMs);
+  // An alarm clears when the deleted keys exist again, or when its pin expires.
+  return (standingAlarms(watch, nowMs)?.alarms ?? []).filter(
+    ({ backAt, pinnedUntil }) => backAt === undefined && (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
+  );
 }

@@ -24,7 +24,7 @@ import {
   type StandingFailure,
   type Stored,
 } from '@etcd-ops/bus';
-import { buildReport, locateStore, MESSAGE_LENGTH_MAX, withoutKnownAlarms, withStoreOutages } from '@etcd-ops/health';
+import { locateStore, MESSAGE_LENGTH_MAX, withoutKnownAlarms, withStoreOutages } from '@etcd-ops/health';
 import { monotonicMs } from '@etcd-ops/core';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
@@ -33,6 +33,7 @@ import { captureFailure, endedFailures, schedulesOf, standing } from '../read-st
 import { readable } from '../readable.ts';
 import { standingAttempt } from '../standing-attempt.ts';
 import { readInstances, unableMachinesOf } from '../unable-machines.ts';
+import { buildReport } from './build-report.ts';
 import type { LeaseReadings } from './lease-readings.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';

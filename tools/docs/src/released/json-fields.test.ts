@@ -8,7 +8,7 @@ import { RETIRED_FIELDS } from './retired-fields.ts';
 /** Returns true if a path is a current field, is the parent of current fields, or is inside an object with arbitrary keys. */
 function isKept(path: string, today: readonly string[]): boolean {
   const own = path.replace(/\.\*$/, '');
-  if (RETIRED_FIELDS.includes(own.split('.').at(-1)!)) return true;
+  if (RETIRED_FIELDS.some((field) => own === field || own.endsWith(`.${field}`))) return true;
   return today.some(
     (one) =>
       one === own ||

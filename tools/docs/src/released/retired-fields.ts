@@ -6,5 +6,9 @@ export const RETIRED_FIELDS = [
   ...['backups-well', 'behind', 'lacks-newest', 'quota-unknown', 'unchecked'].map((value) => `verdict=${value}`),
 ];
 
-/** The records that only the services exchanged, and that every version treats as optional. */
-export const RETIRED_RECORDS = ['message Owner lost startedAt', 'message Capture start is gone'];
+/** The records that only the services exchanged, and that every version treats as optional, with their debug event. */
+export const RETIRED_RECORDS = [
+  'message Owner lost startedAt',
+  'message Capture start is gone',
+  'log events lost start-not-recorded',
+];

@@ -41,6 +41,8 @@ const finishedSchema = z.object({
   lostKeys: lostKeysSchema.exactOptional(),
   /** Set if a verification had no key to decrypt the backups. */
   isUnreadable: z.literal(true).exactOptional(),
+  /** Set while the hashes that a `witness` task has read from the members differ. */
+  isDisagreement: z.literal(true).exactOptional(),
   /** Set if readers of the repository prevent garbage collection from deleting expired objects. */
   blocked: blockedSchema.exactOptional(),
   failure: failureSchema.exactOptional(),

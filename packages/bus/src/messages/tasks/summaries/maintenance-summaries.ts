@@ -36,6 +36,8 @@ export const witnessSummarySchema = lazily(() =>
       reason: z.string(),
       /** Describes the newest stored witness, so that the next task need not list the store. */
       known: z.object({ timeline: amountSchema, compactRevision: z.number(), scanMs: z.number() }).partial(),
+      /** The ids of the members whose hashes were last found to differ. Later tasks repeat them until they agree, or one is gone. */
+      disagreeing: z.array(z.string()),
       witnesses: z.array(z.object({ revision: amountSchema, hash: z.number(), memberId: z.string() })),
     })
     .partial(),

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { failureSchema, type Failure } from '../../failure.ts';
 import type { TaskResult } from '../task-result.ts';
 import { keptSpecShape } from './common-fields.ts';
+import { witnessSummarySchema } from './maintenance-summaries.ts';
 import { mergeSummarySchema } from './merge-summary.ts';
 import { gcSummarySchema } from './retention-summaries.ts';
 import { SUMMARY_SCHEMAS, type SummaryKind, type TaskSummary } from './task-summary.ts';
@@ -29,6 +30,7 @@ const overviewSchema = lazily(() =>
     ...mergeSummarySchema().pick({ bytes: true }).shape,
     ...gcSummarySchema().pick({ blocked: true }).shape,
     ...verifySummarySchema().pick({ isUnreadable: true }).shape,
+    ...witnessSummarySchema().pick({ disagreeing: true }).shape,
   }),
 );
 

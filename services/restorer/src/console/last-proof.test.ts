@@ -1,7 +1,7 @@
 import type { LastDone } from '@etcd-ops/bus';
 import { fullKey } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { lastProof } from './cluster-report.ts';
+import { lastProof } from './build-report.ts';
 
 const done = (summary: object) => ({ finishedAt: '2026-11-20T06:00:00Z', ok: true, summary }) as LastDone;
 const proof = (timeline: number, to: number, verdict = 'ok') => {

@@ -1,10 +1,9 @@
 import type { ClusterReport, StandingFailure } from '@etcd-ops/bus';
-import { findProblems } from '../find-problems.ts';
-import { CLUSTER_STATES, type ClusterState } from '../problems/problem-kind.ts';
-import { kindOf, type HealthProblem } from '../problems/problem.ts';
+import { findProblems, PROBLEM_STATES, type HealthProblem } from '@etcd-ops/health';
+import type { ClusterState } from '@etcd-ops/http-api';
 
-/** The one state that the HTTP API and the operator give a cluster, with the facts of the problem that causes it. */
-export interface StateOfCluster {
+/** The one state that the HTTP API gives a cluster, with the facts of the problem that causes it. */
+interface StateOfCluster {
   state: ClusterState;
   since?: string | undefined;
   /** Working members and all voters, remaining keys and previous keys, or used bytes and the quota, depending on the problem. */
@@ -13,8 +12,7 @@ export interface StateOfCluster {
 }
 
 /**
- * Reduces a cluster's health problems to one state. Each problem may map to an entry of `CLUSTER_STATES`. The result is the first such
- * entry in that list, or `fine` if there is none.
+ * Reduces a cluster's health problems to one state.
  *
  * Only the problems that the running services report are used. Those found in the repository are ignored, because the repository shows even
  * an intended mass deletion as a problem for days. That would block programs that wait for the state `fine`.
@@ -31,16 +29,13 @@ export function clusterState(
       ? allProblems
       : findProblems({ report: reportWithoutRepository }, { nowMs });
   const problems = allProblems.filter(({ id }) => id === 'not-stored' || serviceProblems.some((one) => one.id === id));
-  for (const state of CLUSTER_STATES) {
-    const cause = problems.find(({ id }) => kindOf(id).state === state);
+  for (const [id, state] of PROBLEM_STATES) {
+    const cause = problems.find((one) => one.id === id);
     if (cause === undefined) continue;
-    const { id } = cause;
-    // Earlier versions of the watcher do not report when the quorum was lost. Use the time of their most recent poll instead.
-    const seenAt = id === 'no-quorum' || id === 'quorum-unknown' ? report.capture?.etcd?.at : undefined;
     const failure = report.failures.find(({ of, code }) =>
       id === 'repository-gone' ? code === 'REPOSITORY_GONE' : of === failedTask(cause),
     );
-    return { state, since: cause.since ?? seenAt, counts: countsOf(cause), failure };
+    return { state: state as ClusterState, since: cause.since, counts: countsOf(cause), failure };
   }
   return { state: 'fine' };
 }

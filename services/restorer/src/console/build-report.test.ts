@@ -1,6 +1,6 @@
 import type { LastDone } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { summarizeTask } from './cluster-report.ts';
+import { summarizeTask } from './build-report.ts';
 
 test('keeps the tick of the last good task when a later one failed', () => {
   const failure = { code: 'STORE_DENIED', message: 'The store refused' };
