@@ -222,8 +222,9 @@ function findLateWarning(duty: Duty, answers: readonly Answer[]): string[] {
   );
   if (due.length === 0) return [`gave no answer about ${cluster} after its limit of ${seconds(limitMs)}`];
   const warns = (answer: Answer): boolean => isAbout(answer, cluster) && reportsOn(answer, cluster).some(isWarning);
-  if (isBrief === true && answers.some((one) => overlaps(one, { fromMs, untilMs: due[0]!.fromMs }) && warns(one)))
+  if (isBrief === true && answers.some((one) => overlaps(one, { fromMs, untilMs: due[0]!.fromMs }) && warns(one))) {
     return [];
+  }
   const silent = due.find((answer) => !warns(answer));
   if (silent === undefined) return [];
   const when = `${seconds(silent.fromMs - fromMs)} after it, with a limit of ${seconds(limitMs)}`;
