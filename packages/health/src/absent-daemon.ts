@@ -178,7 +178,7 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
   }
   if (local === 'standby') return [{ id: 'no-daemon', ...since, facts: { state: 'standing-by' } }];
   if (local === 'changing') return [{ id: 'no-daemon', ...since, facts: { state: 'starting' } }];
-  if (local === 'exited' || !('host' in lease)) return [{ id: 'no-daemon', facts: {} }];
+  if (local === 'exited' || !('host' in lease)) return [{ id: 'no-daemon', ...since, facts: {} }];
   const state = lease.state === 'expired' ? 'expired' : 'ended';
   return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state } } }];
 }

@@ -53,7 +53,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await tasks.untilStatus(({ owner }) => owner?.capture?.failure?.code === 'REPOSITORY_IN_USE');
   const { stdout: waiting } = await backups.run(['status', '--state-dir', scratch.file('b')]);
   expect(waiting).toContain('is in use by another daemon');
-  expect(waiting).toMatch(/^CRITICAL .*: Changes are not captured: .*REPOSITORY_IN_USE/m);
+  expect(waiting).toMatch(/^WARNING .*: Changes are not captured: .*REPOSITORY_IN_USE/m);
   // A single backup reports the refusal when its wait for the capture has run out.
   useRealTimeouts();
   const once = await runCli([

@@ -231,7 +231,7 @@ describe('snapshot', skipFor(reason), () => {
     // The private NATS server exits shortly after its daemon.
     const { stateDir } = new Repository(bucket(), 'killed');
     await eventually(async () => (await readConnectionFile(stateDir)) === undefined);
-    expectFailure(await runCli(['status', ...storeFlags]), { code: 'BUS_UNREACHABLE', exitCode: 10 });
+    expect((await runCli(['status', ...storeFlags])).stdout).toContain('No daemon responds');
     await using again = startCli(['snapshot', ...storeFlags, '--endpoints', plain.endpoint]);
     await eventually(() => again.errors().includes('Backing up'));
     again.child.kill('SIGTERM');

@@ -498,7 +498,8 @@ describe('without any server', () => {
     // The process of this test stands in for the standby.
     registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
     const result = await runCli(['status', '--bucket', bucket, '--cluster-name', 'prod', '--state-dir', stateDir]);
-    expectFailure(result, { code: 'BUS_UNREACHABLE', exitCode: 10, says: /has not become active/, remedy: /check/ });
+    expect(result.exitCode).toBe(10);
+    expect(result.stderr).not.toContain('etcd-ops snapshot');
     expect(result.stdout).toContain('The daemon on this host is a standby');
   });
 });

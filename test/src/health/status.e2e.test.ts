@@ -39,9 +39,9 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     expect(undescribedPaths('status', document)).toEqual([]);
     return document;
   }
-  async function succeed(shell: UserShell, line: string): Promise<string> {
+  async function outputOf(shell: UserShell, line: string, expectedCode = 0): Promise<string> {
     const { exitCode, stdout, stderr } = await shell.paste(line).result;
-    expect(exitCode, `${line}\n${stdout}${stderr}`).toBe(0);
+    expect(exitCode, `${line}\n${stdout}${stderr}`).toBe(expectedCode);
     return stdout;
   }
   const restorable = (): RegExp => new RegExp(`^restorable +until .*, revision ${revision}$`, 'm');
@@ -75,12 +75,12 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     expect(Object.keys(clusters[0]!.next ?? {})).toEqual(['full', 'delta', 'gc', 'defrag']);
     // Midnight in Shanghai.
     expect(clusters[0]!.next?.['defrag']).toMatch(/T16:00:00\.000Z$/);
-    const verbose = await succeed(site.shell('active'), 'etcd-ops status --verbose');
+    const verbose = await outputOf(site.shell('active'), 'etcd-ops status --verbose');
     expect(verbose).toMatch(new RegExp(`captured +revision ${revision} of timeline 1; up to date with etcd`));
   });
 
   test.each(SHELL_NAMES)('all is well from the shell %s', async (name) => {
-    const output = await succeed(site.shell(name), 'etcd-ops status');
+    const output = await outputOf(site.shell(name), 'etcd-ops status');
     expect(output).toMatch(/^prod: all is well\n/);
     expect(output).toMatch(restorable());
     expect(/^daemon +on /m.test(output)).toBe(name !== 'active');
@@ -89,9 +89,9 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
   test.each(['active', 'standby'] as const)('the %s pod needs no flag but the key', async (role) => {
     const pod = podOf(role);
     expect(await documentAt(pod)).toMatchObject({ problems: [], clusters: [{ cluster: 'prod', problems: [] }] });
-    expect(await succeed(pod, 'etcd-ops members')).toContain('m3');
+    expect(await outputOf(pod, 'etcd-ops members')).toContain('m3');
     expect(
-      await succeed(pod, `cat ${site.identityFile} | etcd-ops get /past/joined --identity-file /dev/stdin`),
+      await outputOf(pod, `cat ${site.identityFile} | etcd-ops get /past/joined --identity-file /dev/stdin`),
     ).toContain('m3');
     expect(existsSync(join(site.host(role).stateDir, 'command-cache'))).toBe(true);
   });
@@ -114,40 +114,40 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     await keys.deletePrefix('/shop/');
     await using tasks = await connectTasks(site.host('active'), 'prod');
     await tasks.untilStatus(({ deletions }) => deletions !== undefined);
-    const keyless = await succeed(site.shell('standby'), 'etcd-ops status');
+    const keyless = await outputOf(site.shell('standby'), 'etcd-ops status', 8);
     expect(keyless).toContain('add --identity-file');
     expect(keyless).not.toContain('/shop/');
     for (const name of SHELL_NAMES) {
       const shell = site.shell(name);
       const key = 'ETCD_OPS_IDENTITY_FILE' in shell.env ? '' : ` --identity-file ${site.identityFile}`;
-      const output = await succeed(shell, `etcd-ops status${key}`);
+      const output = await outputOf(shell, `etcd-ops status${key}`, 8);
       expect(output, name).toContain('keys below /shop/');
       const [command] = printedCommands(output);
       expect(command).toMatch(/^etcd-ops undelete /);
-      await succeed(shell, `${command} ${name === SHELL_NAMES.at(-1) ? '--yes' : '--plan'}`);
+      await outputOf(shell, `${command} ${name === SHELL_NAMES.at(-1) ? '--yes' : '--plan'}`);
     }
     expect(await keys.list('/shop/')).toHaveLength(300);
     expect((await pins()).filter(({ undone }) => undone !== undefined)).toHaveLength(1);
-    expect(await succeed(site.shell('newMachine'), 'etcd-ops status')).toMatch(/^prod: all is well\n/);
+    expect(await outputOf(site.shell('newMachine'), 'etcd-ops status')).toMatch(/^prod: all is well\n/);
   });
 
   test('a key from a pipe serves a command that needs it twice', async () => {
     const piped = `cat ${site.identityFile} | etcd-ops undelete /past/founded --identity-file /dev/stdin --yes`;
     await site.stored(await site.hosts[0].keys.delete('/past/founded'));
-    await succeed(podOf('standby'), piped);
+    await outputOf(podOf('standby'), piped);
   });
 
   test('a restore with other members prints the flags for the recorded ones', async () => {
     const shell = site.shell('newMachine');
     const [, flags] =
-      /To restore the original members, give: (.*)/.exec(await succeed(shell, 'etcd-ops restore --plan')) ?? [];
+      /To restore the original members, give: (.*)/.exec(await outputOf(shell, 'etcd-ops restore --plan')) ?? [];
     expect(flags).toContain(site.initialCluster);
-    expect(await succeed(shell, `etcd-ops restore ${flags}`)).not.toContain('different members');
+    expect(await outputOf(shell, `etcd-ops restore ${flags}`)).not.toContain('different members');
     expect(existsSync(join(shell.home, 'm3.etcd', 'member'))).toBe(true);
   });
 
   test('a further full is taken beside a standby with the settings of the daemon', async () => {
-    const output = await succeed(podOf('standby'), 'etcd-ops snapshot --once --like-daemon');
+    const output = await outputOf(podOf('standby'), 'etcd-ops snapshot --once --like-daemon');
     expect(await site.store.stat(/prod\/t\S+\.age/.exec(output)![0])).toBeDefined();
   });
 
@@ -159,8 +159,8 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     const { stdout, exitCode } = await podOf('active')
       .run(['status'])
       .finally(() => daemon.child.kill('SIGCONT'));
-    expect(exitCode).toBe(10);
-    expect(stdout).toMatch(/^prod: 1 problem\n\nCRITICAL .*No daemon responds/);
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/^prod: 1 problem\n\nWARNING .*No daemon responds/);
     expect(stdout).toMatch(restorable());
   });
 
@@ -171,9 +171,9 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     const before = await fulls();
     await member.kill();
     await eventually(() => keys.put('/busy', 'begun'));
-    expect(await succeed(shell, 'etcd-ops get /busy --live')).toContain('begun');
+    expect(await outputOf(shell, 'etcd-ops get /busy --live')).toContain('begun');
     const writes = setInterval(() => void keys.put('/busy', 'yes').catch(() => undefined), 50);
-    await succeed(site.shell('workstation'), 'etcd-ops members remove m3 --yes').finally(() => clearInterval(writes));
+    await outputOf(site.shell('workstation'), 'etcd-ops members remove m3 --yes').finally(() => clearInterval(writes));
     expect((await fulls()).slice(before.length)).toContainEqual(
       expect.objectContaining({
         manifest: expect.objectContaining({ cause: 'request', encryption: expect.anything() }),
@@ -195,7 +195,8 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     await Promise.all(site.hosts.map((host) => host.cutPower()));
     for (const shell of [first.shell, second.shell, site.shell('workstation'), site.shell('newMachine')]) {
       const { stdout, exitCode } = await shell.run(['status']);
-      expect(exitCode).toBe(10);
+      // The outage is a warning for its first 25 s.
+      expect(exitCode).toBe(stdout.includes('CRITICAL') ? 8 : 0);
       expect(stdout).toMatch(restorable());
       expect(printedCommands(stdout)[0], stdout).toMatch(/^etcd-ops recover quorum /);
     }
@@ -203,6 +204,6 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     const [command] = printedCommands((await shell.run(['status'])).stdout);
     // Without a survivor, the repair first lets the operator confirm the recorded members.
     const { stderr } = await shell.paste(`${command} --plan`).result;
-    await succeed(shell, `${/`(etcd-ops recover quorum .*)`/.exec(stderr)?.[1] ?? command} --plan`);
+    await outputOf(shell, `${/`(etcd-ops recover quorum .*)`/.exec(stderr)?.[1] ?? command} --plan`);
   });
 });

@@ -118,7 +118,7 @@ describe('the service that init sets up behind a proxy', skipFor(missing), () =>
     await using browser = await openBrowser();
     const page = await ui.open(browser, '');
     await page.getByText('All is well: etcd is running and backed up').waitFor();
-    expect(await page.getByRole('button', { name: 'Test a restore now' }).count()).toBe(1);
+    await expect.poll(() => page.getByRole('button', { name: 'Test a restore now' }).count()).toBe(1);
   });
 
   test('keeps its variables in later runs, unless their change is requested', async () => {

@@ -72,7 +72,7 @@ kubectl delete namespace shop >kubectl.log
 put_stored /mark 1
 await 'etcd-ops status | grep -q -e --deletion'
 show deleted 0 'etcd-ops deleted'
-show deleted 0 'etcd-ops status'
+show deleted 8 'etcd-ops status'
 show at 0 'etcd-ops at --before-delete-namespace shop -- kubectl get pvc -n shop'
 show undelete-kubernetes 0 'etcd-ops undelete -n shop --plan'
 show snapshot-file 0 'etcd-ops undelete --from-file nightly.db --namespace shop --plan'

@@ -97,7 +97,7 @@ describe('the alarms after a restore', { ...skipFor(missingServers()), timeout: 
         await replaceData(cluster, () =>
           restoreInto(cluster, token, ['--no-bump', '--from-file', scratch.file('empty.db')]),
         );
-        await expectAlarms(cluster, ['keys-lost'], ['cluster', 'keys']);
+        await expectAlarms(cluster, ['keys-lost'], ['keys']);
         const lost = [...repository.flags, ...opening, `--timeline=${timeline}`];
         await replaceData(cluster, () => restoreInto(cluster, token, lost));
         expect([await keys.get('/last'), (await repository.fulls()).at(-1)?.timeline]).toEqual([token, timeline + 1]);

@@ -93,11 +93,11 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     const command = received[0]!.deletion!.command.join(' ');
     expect(received[0]!.text).toContain(command);
     const [status, plain, asked] = await Promise.all([
-      succeed('status', ...repository, ...remote.slice(0, 2)),
+      run('status', ...repository, ...remote.slice(0, 2)),
       run('check', '--no-etcd', ...local),
       run('check', '--no-etcd', ...local, '--deletions'),
     ]);
-    expect(status).toContain(command);
+    expect(status).toMatchObject({ exitCode: 8, stdout: expect.stringContaining(command) });
     expect(plain.stdout).not.toContain('raised an alarm');
     expect(asked.stdout).toMatch(/FAIL +deletions +the deletion .* raised an alarm/);
     const folder = scratch.file('store/prod');

@@ -29,51 +29,20 @@ import {
 import { unstoredWarnings } from '@etcd-ops/actions/moment';
 import { readFastClockMs, findStateDir } from '@etcd-ops/daemon';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
+import type { z } from 'zod';
 import { identitiesOf } from '../options/packing-options.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { readReplicas, type ReplicaStatus } from './replica-status.ts';
+import type { repositorySchema } from './status-document.ts';
 import type { StatusOptions } from './status-flags.ts';
 
-export interface NewestObject {
-  key: string;
-  timeline: number;
-  revision: number;
-  bytes: number;
-  /**
-   * An RFC 3339 time. For a full snapshot, it is when the cluster was in the snapshot's state. For a delta, it is when the delta's final
-   * revision was captured.
-   */
-  time?: string;
-}
-
-/** Status from the repository alone, available without a daemon. */
-export interface RepositoryStatus {
-  store: string;
-  restorable?: { timeline: number; from: number; to: number; toTime?: string };
-  /** The active daemon or fleet. `seenAt` is when etcd last responded to it. */
-  writer?: { host: string; renewedAt: string; seenAt: string };
-  /** A warning that the newest changes are or may be missing from the backups. In JSON, this is the English text of the warning. */
+/** In JSON, the warning `missing` becomes its English text. */
+export type RepositoryStatus = Omit<z.infer<typeof repositorySchema>, 'missing' | 'lost'> & {
   missing?: Warning;
-  fulls: number;
-  deltas: number;
-  bytes: number;
-  newestFull?: NewestObject;
-  newestDelta?: NewestObject;
-  gaps: number;
-  incomplete: number;
-  damaged: number;
-  /** Sudden data losses that the backups show: most keys disappeared, or a different cluster responded. Unset if there are none. */
   lost?: LostState[];
-  /** The newest test restore that passed. `to` is the last revision that was verified against the cluster. */
-  proven?: { timeline: number; from: number; to: number; provedAt: string };
-  restoreMs?: number;
-  /** The time from the start of a test restore until a temporary etcd accepted a write. */
-  recovery?: NonNullable<Proofs['recovery']>;
-  /** The newest failed test restore of each full snapshot. */
-  failedProofs: { full: string; provedAt: string; problem: string }[];
-}
+};
 
 export interface RepositoryAnswer {
   repository?: RepositoryStatus;

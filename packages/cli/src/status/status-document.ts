@@ -21,7 +21,60 @@ const newestObjectSchema = z.object({
   timeline: z.int(),
   revision: z.int(),
   bytes: z.int(),
+  /** For a full snapshot, this is when the cluster was in its state. For a delta, it is when its last revision was captured. */
   time: z.string().optional(),
+});
+
+/** What the repository alone shows, which is available without a daemon. */
+export const repositorySchema = z.object({
+  store: z.string(),
+  restorable: z.object({ timeline: z.int(), from: z.int(), to: z.int(), toTime: z.string().optional() }).optional(),
+  writer: z
+    .object({
+      host: z.string(),
+      renewedAt: z.string(),
+      seenAt: z.string().describe('when etcd last responded to the daemon'),
+    })
+    .describe('the active daemon or fleet, according to its record in the repository')
+    .optional(),
+  missing: z.string().describe('a warning that the newest changes are or may be missing from the backups').optional(),
+  fulls: z.int(),
+  deltas: z.int(),
+  bytes: z.int(),
+  newestFull: newestObjectSchema.optional(),
+  newestDelta: newestObjectSchema.optional(),
+  gaps: z.int(),
+  incomplete: z.int(),
+  damaged: z.int(),
+  lost: z
+    .array(
+      z.object({
+        what: z
+          .string()
+          .describe('keys: more than half of the keys disappeared at once; cluster: a different cluster responded'),
+        before: z.record(z.string(), z.unknown().describe('the full snapshot before the loss')),
+        now: z.record(z.string(), z.unknown().describe('the full snapshot after the loss')),
+        isOpen: z
+          .boolean()
+          .describe('etcd restarted without the data that it had before the loss, so a restore needs --timeline')
+          .optional(),
+        pin: z
+          .string()
+          .describe('the pin that protects the backup from before the loss; `unpin` clears the alarm')
+          .optional(),
+      }),
+    )
+    .optional(),
+  proven: z
+    .object({ timeline: z.int(), from: z.int(), to: z.int(), provedAt: z.string() })
+    .describe('the newest test restore that passed; to: the last revision that was verified against the cluster')
+    .optional(),
+  restoreMs: z.number().optional(),
+  recovery: z
+    .object({ recoveryMs: z.number(), measuredAt: z.string() })
+    .describe('the time from the start of the newest test restore until a temporary etcd accepted a write')
+    .optional(),
+  failedProofs: z.array(z.object({ full: z.string(), provedAt: z.string(), problem: z.string() })),
 });
 
 /** Describes the output of `status -o json`. */
@@ -163,70 +216,7 @@ export const statusSchema = z.object({
           })
           .describe('unresolved failures, newest first'),
       ),
-      repository: z
-        .object({
-          store: z.string(),
-          restorable: z
-            .object({ timeline: z.int(), from: z.int(), to: z.int(), toTime: z.string().optional() })
-            .optional(),
-          writer: z
-            .object({
-              host: z.string(),
-              renewedAt: z.string(),
-              seenAt: z.string().describe('when etcd last responded to the daemon'),
-            })
-            .describe('the active daemon or fleet, according to its record in the repository')
-            .optional(),
-          missing: z
-            .string()
-            .describe('a warning that the newest changes are or may be missing from the backups')
-            .optional(),
-          fulls: z.int(),
-          deltas: z.int(),
-          bytes: z.int(),
-          newestFull: newestObjectSchema.optional(),
-          newestDelta: newestObjectSchema.optional(),
-          gaps: z.int(),
-          incomplete: z.int(),
-          damaged: z.int(),
-          lost: z
-            .array(
-              z.object({
-                what: z
-                  .string()
-                  .describe(
-                    'keys: more than half of the keys disappeared at once; cluster: a different cluster responded',
-                  ),
-                before: z.record(z.string(), z.unknown().describe('the full snapshot before the loss')),
-                now: z.record(z.string(), z.unknown().describe('the full snapshot after the loss')),
-                isOpen: z
-                  .boolean()
-                  .describe(
-                    'etcd restarted without the data that it had before the loss, so a restore needs --timeline',
-                  )
-                  .optional(),
-                pin: z
-                  .string()
-                  .describe('the pin that protects the backup from before the loss; `unpin` clears the alarm')
-                  .optional(),
-              }),
-            )
-            .optional(),
-          proven: z
-            .object({ timeline: z.int(), from: z.int(), to: z.int(), provedAt: z.string() })
-            .describe(
-              'the newest test restore that passed; to: the last revision that was verified against the cluster',
-            )
-            .optional(),
-          restoreMs: z.number().optional(),
-          recovery: z
-            .object({ recoveryMs: z.number(), measuredAt: z.string() })
-            .describe('the time from the start of the newest test restore until a temporary etcd accepted a write')
-            .optional(),
-          failedProofs: z.array(z.object({ full: z.string(), provedAt: z.string(), problem: z.string() })),
-        })
-        .describe('present if this command read the store')
-        .optional(),
+      repository: repositorySchema.describe('present if this command read the store').optional(),
       repositoryError: z.record(z.string(), z.unknown()).optional(),
     }),
   ),

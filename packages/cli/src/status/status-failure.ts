@@ -19,9 +19,16 @@ export function statusFailure(reading: StatusReading, { isPrinted }: { isPrinted
   const clusters = named.length > 0 && options.clusterName !== DEFAULT_CLUSTER ? named : reading.clusters;
   const problems = problemsByUrgency([...status.problems, ...clusters.flatMap((one) => one.status.problems)]);
   const storeError = clusters.map(({ facts }) => facts.backups).find((backups) => backups instanceof EtcdOpsError);
+  // A store shows only some of the clusters of a fleet. A failure of NATS is among the printed problems.
+  if (unanswered !== undefined && isFleet && !isEmpty) {
+    return 'failure' in unanswered.services ? withoutRepeating(unanswered.error) : unanswered.error;
+  }
   if (unanswered !== undefined && !isEmpty && !readings.some(hasBackups)) {
     if (storeError !== undefined) return withoutRepeating(storeError);
-    const isAsked = isFleet || options.stateDir !== undefined || unanswered.services.state !== 'none';
+    // The error advises starting a daemon, which is wrong while one runs here.
+    if (unanswered.services.state === 'standby' || 'pid' in unanswered.services)
+      return withoutRepeating(unanswered.error);
+    const isAsked = options.stateDir !== undefined || unanswered.services.state !== 'none';
     return isAsked ? unanswered.error : nothingFound();
   }
   // This machine does not read the store of such a cluster, so it sees the backups only through the services.

@@ -19,7 +19,14 @@ function reportAt(timeMs: number): ClusterReport {
 async function openReadings(path: string) {
   const store = new LocalStore(path);
   const at = new Date().toISOString();
-  const own = { cluster: 'prod', writer: 'a'.repeat(16), host: 'a', state: 'writes', since: at, ttlMs: 180_000 };
+  const own = {
+    cluster: 'prod',
+    writer: 'a'.repeat(16),
+    host: 'a',
+    state: 'writes',
+    since: at,
+    ttlMs: 180_000,
+  } as const;
   const seen = { endpoints: [], members: [], clusterId: '1', timeline: 1, headRevision: 5, seenAt: at };
   await store.put(writerKey(own), encodeWriter({ version: 1, kind: 'writer', ...own, ...seen }));
   const openStore = vi.fn<() => Promise<LocalStore>>(async () => store);
