@@ -33,8 +33,9 @@ export function findProblems(facts: HealthFacts, options: JudgeOptions): HealthP
   const running = [...judgeEtcd(facts, reported, options.nowMs), ...reported];
   // etcd computes these hashes at each compaction, so they also cover a database that is too large to hash on demand.
   const isDisagreement = report?.last['witness']?.isDisagreement === true;
-  if (isDisagreement && !running.some(({ id }) => id === 'corrupt'))
+  if (isDisagreement && !running.some(({ id }) => id === 'corrupt')) {
     running.push({ id: 'corrupt', facts: { members: [] } });
+  }
   // An outage explains every failure to reach etcd.
   const hasOutage = running.some(({ id }) => id === 'no-quorum' || id === 'etcd-unreachable');
   const causes = running.filter((one) => !hasOutage || failureClassOf(one) !== 'outage');

@@ -108,11 +108,12 @@ test('a warning does not hold back a critical problem of its store', async () =>
 test('a store that stays away is one warning and one page, although its clusters reach the limit one by one', async () => {
   const { show, chat, pager } = startScheduler();
   await show(250, region(30));
-  for (const count of [1, 10, 30])
+  for (const count of [1, 10, 30]) {
     await show(
       10,
       region(30).map((one, at) => (at < count ? overdue(one) : one)),
     );
+  }
   await show(30, region(30).map(overdue));
   expect(chat().map((text) => text!.split(' ')[0])).toEqual(['WARNING', 'CRITICAL']);
   await show(600, region(30).map(overdue));

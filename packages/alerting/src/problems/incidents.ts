@@ -45,8 +45,9 @@ function chooseIncidentKey(
   // Join the incident of the group's most severe alert, unless this alert is worse.
   if (worst !== undefined && worst.key !== key && compareSeverity(alert, worst) <= 0) return currentIncident(worst);
   // The alert was already firing and has become worse, so it gets a new key, which pages again.
-  if (earlier !== undefined && earlier.endedAt === undefined)
+  if (earlier !== undefined && earlier.endedAt === undefined) {
     return `${key} ${beganAt} ${severity} ${impact} ${extent.length}`;
+  }
   // The alert's key is included, because the group's key alone would be the same in other installations that use the same store.
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
 }

@@ -26,8 +26,9 @@ export function statusFailure(reading: StatusReading, { isPrinted }: { isPrinted
   if (unanswered !== undefined && !isEmpty && !readings.some(hasBackups)) {
     if (storeError !== undefined) return withoutRepeating(storeError);
     // The error advises starting a daemon, which is wrong while one runs here.
-    if (unanswered.services.state === 'standby' || 'pid' in unanswered.services)
+    if (unanswered.services.state === 'standby' || 'pid' in unanswered.services) {
       return withoutRepeating(unanswered.error);
+    }
     const isAsked = options.stateDir !== undefined || unanswered.services.state !== 'none';
     return isAsked ? unanswered.error : nothingFound();
   }

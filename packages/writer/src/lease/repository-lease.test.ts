@@ -118,6 +118,23 @@ describe('one writer', () => {
     await lease.renew();
     expect(lease.isHeld).toBe(true);
   });
+
+  test('keeps the last time at which it saw each of the last six revisions, within a timeline', async () => {
+    const facts: Partial<WriterFacts> = { headRevision: 1 };
+    const lease = leaseOf(FIRST, { facts });
+    const earlierAfter = async (...revisions: number[]) => {
+      for (const [index, headRevision] of revisions.entries()) {
+        Object.assign(facts, { headRevision, seenAt: new Date(index * 1_000).toISOString() });
+        await lease.renew();
+      }
+      return (await lease.own())?.earlier?.map(({ revision, at }) => `${revision}@${Date.parse(at) / 1_000}`);
+    };
+    await lease.take('unproven');
+    expect(await earlierAfter(1, 1, 2, 2, 2, 3)).toEqual(['1@1', '2@4']);
+    expect(await earlierAfter(3, 4, 5, 6, 7, 8, 9)).toEqual(['3@0', '4@1', '5@2', '6@3', '7@4', '8@5']);
+    facts.timeline = 2;
+    expect(await earlierAfter(2)).toBeUndefined();
+  });
 });
 
 describe('two writers', () => {
