@@ -1,6 +1,6 @@
 import type { ClusterReport, EtcdFacts } from '@etcd-ops/bus';
 import { EtcdOpsError, type WriterEntry, type WriterRecord } from '@etcd-ops/core';
-import { HEALTH_LEVELS, worstLevel, type OutcomeId } from '@etcd-ops/texts';
+import { HEALTH_LEVELS, OUTCOME_IDS, worstLevel, type OutcomeId } from '@etcd-ops/texts';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { BackupFacts } from './backups/backup-facts.ts';
@@ -56,12 +56,12 @@ const BACKUPS: BackupFacts = {
 const STOPPED = { state: 'ended', graceMs: 120_000 } as const;
 const NO_DAEMON: HealthProblem[] = [{ id: 'no-daemon', facts: {} }];
 
-/** Returns the lease of a daemon that last renewed it some seconds ago, when etcd was at the stored revision. */
-function lease(seconds: number, record: Partial<WriterRecord> = {}) {
+/** Returns the record of a daemon that last renewed its lease some seconds ago, when etcd was at the stored revision. */
+function entry(seconds: number, record: Partial<WriterRecord> = {}): WriterEntry {
   const usual = { state: 'writes', timeline: 1, since: ago(DAY), seenAt: ago(seconds), silentMs: 0, ttlMs: 180_000 };
-  const entry = { modifiedAtMs: agoMs(seconds), record: { ...usual, headRevision: 500, ...record } };
-  return summarizeLease([entry as WriterEntry]);
+  return { modifiedAtMs: agoMs(seconds), record: { ...usual, headRevision: 500, ...record } } as WriterEntry;
 }
+const lease = (seconds: number, record: Partial<WriterRecord> = {}) => summarizeLease([entry(seconds, record)]);
 
 type Fields = { [Name in keyof ClusterReport]?: ClusterReport[Name] | undefined };
 const reported = (fields: Fields): HealthFacts => ({ report: { ...REPORT, ...fields } as ClusterReport });
@@ -100,6 +100,10 @@ describe('the backups are current', () => {
       schedules: { ...REPORT.schedules, deltaPeriodMs: 0 },
     });
   const ahead = { compared: { rows: 'same', ahead: 3 } } as const;
+  const starting = (seconds: number, record = {}): HealthFacts => ({
+    ...reported({ capture: { at: ago(1), watching: false } }),
+    ...stored({ lease: lease(seconds, record), compared: { rows: 'same', ahead: 0 } }),
+  });
   const failure = { of: 'capture', code: 'REPOSITORY_IN_USE', message: 'fenced' };
   const fenced = (seconds: number): HealthFacts => ({
     found: [{ id: 'not-captured', since: ago(seconds), facts: { failure } }],
@@ -156,6 +160,41 @@ describe('the backups are current', () => {
       reported({ capture: { ...CAPTURE, at: ago(300), etcd: { ...ETCD } } }),
       'warning no-answer',
     ],
+    ['a watcher keeps starting beside an idle etcd', starting(139), 'good'],
+    ['it has done so for two renewals', starting(141), 'warning not-stored'],
+    ['it has done so beyond the limit', starting(271), 'critical NOT-STORED'],
+    ['the watcher of a large fleet starts', starting(900, { ttlMs: 3_000_000 }), 'good'],
+    [
+      'a busy capture lags',
+      stored({ lease: lease(1, { ...earlier(61), due: { revision: 501, at: ago(21) } }) }),
+      'warning not-stored',
+    ],
+    [
+      'a revision has only just become due',
+      stored({ lease: lease(1, { ...earlier(61), due: { revision: 501, at: ago(19) } }) }),
+      'good',
+    ],
+    [
+      'the lease names a longer delta interval',
+      stored({ lease: lease(1, { ...earlier(400), deltaPeriodMs: 60_000 }) }),
+      'warning not-stored',
+    ],
+    [
+      'the backups belong to another history',
+      stored({ lease: lease(300), compared: { rows: 'other', ahead: 0 } }),
+      'critical INVARIANT-BROKEN',
+    ],
+    [
+      'cron has replaced a stopped daemon',
+      stored({ lease: summarizeLease([entry(DAY, STOPPED), entry(HOUR, { state: 'ended' })]) }),
+      'unknown',
+    ],
+    [
+      'cron runs beside a dead daemon',
+      stored({ lease: summarizeLease([entry(DAY), entry(HOUR, { isOneOff: true })]) }),
+      'critical NOT-STORED',
+    ],
+    ['the clock of the reader is fast', stored({ lease: summarizeLease([entry(605)], 600_000) }), 'good'],
     ['the lease saw a lower revision', stored({ lease: lease(5, { headRevision: 3 }) }), 'critical NOT-STORED'],
     [
       'a delta followed the last renewal',
@@ -297,4 +336,29 @@ test('only an outcome is critical, it always has a critical problem, and no furt
     expect(HEALTH_LEVELS.indexOf(worse.verdict)).toBeGreaterThanOrEqual(HEALTH_LEVELS.indexOf(health.verdict));
   });
   fc.assert(property, { numRuns: 500 });
+});
+
+test.for<[string, HealthProblem, string[]]>([
+  ['an old snapshot', { id: 'full-old', since: ago(DAY), facts: { limitMs: 1 } }, ['current']],
+  ['a snapshot of unknown age', { id: 'full-old', facts: { limitMs: 1 } }, []],
+  ['a delta that is older than asked', { id: 'not-stored', since: ago(9), facts: { limitMs: 1 } }, ['current']],
+  ['a broken chain', { id: 'invariant-broken', facts: { invariant: 'chain' } }, ['restorable']],
+  ['another history', { id: 'invariant-broken', facts: { invariant: 'history' } }, []],
+  ['a missing delta', { id: 'newest-not-restorable', facts: { revision: 1 } }, ['restorable']],
+  [
+    'diverged histories',
+    { id: 'newest-not-restorable', facts: { revision: 1, isDiverged: true } },
+    ['restorable', 'intact'],
+  ],
+  ['a new gap', { id: 'gap', since: ago(9), facts: { count: 1, after: 1 } }, ['intact']],
+  ['an old test restore', { id: 'not-proven', facts: { limitMs: 1 } }, []],
+])('%s is critical for exactly these outcomes', ([, problem, expected]) => {
+  const { outcomes } = judgeCluster({ report: REPORT, found: [problem] }, { nowMs });
+  expect(OUTCOME_IDS.filter((id) => outcomes[id] === 'critical')).toEqual(expected);
+});
+
+test('an old test restore is critical if the user has limited its age', () => {
+  const facts: HealthFacts = { report: REPORT, found: [{ id: 'not-proven', facts: { limitMs: 1 } }] };
+  const { outcomes } = judgeCluster(facts, { nowMs, limits: { maxProofAgeMs: 1 } });
+  expect(outcomes).toEqual({ current: 'good', restorable: 'critical', etcd: 'good', intact: 'good' });
 });

@@ -50,7 +50,7 @@ export function judgeCurrent(
     compare(seen, stored) === 0 ||
     (compare(seen, stored) < 0 && Date.parse(seen.at) <= (uploadedMs ?? 0) + Math.abs(lease?.aheadMs ?? 0));
   const atMs = newestOf(nowMs, [
-    ahead === 0 || (ahead > 0 && headRevision === stored?.revision) ? nowMs : undefined,
+    ahead === 0 ? nowMs : undefined,
     report && reportedCurrentMs(report, nowMs),
     report && stored && facts.observed?.currentAtMs,
     uploadedMs,
@@ -83,20 +83,20 @@ export function judgeCurrent(
   // The report of a watcher is always recent, but the lease of a large fleet is renewed less often.
   const renewalMs = Math.max(RENEWAL_MS, report?.capture === undefined ? (lease?.renewMs ?? 0) : 0);
   const limitMs = currentLimitMs(deltaPeriodMs) + renewalMs - RENEWAL_MS;
-  const writerMs = newestOf(nowMs, [
-    parseTime(report?.capture?.at),
-    parseTime(lease?.renewedAt),
-    lease?.renewedAt === undefined ? undefined : uploadedMs,
-  ]);
+  const idleMs = lease && withoutWriterMs(lease, { report, uploadedMs, nowMs });
   // A host that another writer keeps out backs up nothing, however current the backups of that writer are.
   const refusal = found.find((one) => one.id === 'not-captured' && one.facts.failure?.code === 'REPOSITORY_IN_USE');
-  const starts = [hasAllSources(facts) ? beganMs : undefined, lease && writerMs, parseTime(refusal?.since)];
-  const deadlineMs = Math.min(...starts.map((startMs) => (startMs || Infinity) + limitMs));
+  const deadlineMs = Math.min(
+    ...[hasAllSources(facts) ? beganMs : undefined, parseTime(refusal?.since)].map((ms) => (ms || Infinity) + limitMs),
+    nowMs - (idleMs ?? -Infinity) + currentLimitMs(deltaPeriodMs),
+  );
   const isRecent = ageMs <= renewalMs + storingMs(deltaPeriodMs);
   const isAhead = stored !== undefined && isEtcdAhead(stored, { ahead, lease, report });
   // The lease names a revision that should have been uploaded, which also reveals a capture that lags on a busy etcd.
   const isDue = compare(lease?.due, stored) > 0 && nowMs - Date.parse(lease!.due!.at) > storingMs(deltaPeriodMs);
-  const isDelayed = nowMs >= deadlineMs || (isAhead && ageMs > 0 && (!isRecent || (isDue && report === undefined)));
+  const isBehind = isAhead && ageMs > 0 && (!isRecent || (isDue && report === undefined));
+  // The lease in a report may have been read a whole renewal ago.
+  const isDelayed = nowMs >= deadlineMs || isBehind || (idleMs ?? 0) > 2 * RENEWAL_MS + storingMs(deltaPeriodMs);
   const since = atMs === undefined ? undefined : new Date(atMs).toISOString();
   // A failing delta explains the delay until the limit. Its problem keeps its id, so that an alert on that id does not start over.
   const isExplained =
@@ -108,6 +108,17 @@ export function judgeCurrent(
     isKnown,
     isRecent: isKnown && isRecent,
   };
+}
+
+/** Returns for how long no writer has run. A watcher that keeps starting, but captures nothing, is no writer. */
+function withoutWriterMs(
+  { renewedAt, renewMs = 0 }: LeaseFacts,
+  { report, uploadedMs, nowMs }: { report: ClusterReport | undefined; uploadedMs: number | undefined; nowMs: number },
+): number | undefined {
+  const capturedMs = report?.capture?.watching === true ? Date.parse(report.capture.at) : undefined;
+  const leaseMs = renewedAt && Math.min(nowMs, Date.parse(renewedAt) + Math.max(0, renewMs - RENEWAL_MS));
+  const ranMs = newestOf(nowMs, leaseMs ? [capturedMs, leaseMs, uploadedMs] : [capturedMs]);
+  return ranMs && nowMs - ranMs;
 }
 
 /** Adds the problem `not-stored`, with the error of a failed upload. It is not needed if another problem explains the delay. */

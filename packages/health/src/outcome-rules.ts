@@ -10,7 +10,7 @@ export const OUTAGE_IDS: readonly string[] = ['no-quorum', 'etcd-unreachable', '
 
 /** The problems that make an outcome critical as soon as they are seen. */
 const FAILURES: Readonly<Record<OutcomeId, readonly ProblemId[]>> = {
-  current: ['cluster-forgotten', 'nats-empty', 'full-old'],
+  current: ['cluster-forgotten', 'nats-empty'],
   restorable: [
     'no-backup',
     'repository-gone',
@@ -37,6 +37,7 @@ const WARNINGS: Readonly<Record<OutcomeId, readonly string[]>> = {
     'not-captured',
     'not-stored',
     'backup-fails',
+    'full-old',
     'no-answer',
     'first-backup',
     'other-cluster',
@@ -52,9 +53,10 @@ const VITAL_SERVICES = ['watcher', 'scheduler', 'uploader', 'restorer'];
 /** Returns whether a problem alone makes an outcome critical. */
 export function fails(outcome: OutcomeId, problem: HealthProblem, { nowMs, limits }: JudgeOptions): boolean {
   switch (problem.id) {
-    // The limit is one that the user has passed.
+    // These have exceeded a limit of their own. Without `since`, a wrong clock has only left their age unknown.
+    case 'full-old':
     case 'not-stored':
-      return outcome === 'current' && problem.facts.limitMs !== undefined;
+      return outcome === 'current' && problem.facts.limitMs !== undefined && problem.since !== undefined;
     case 'not-proven':
       return outcome === 'restorable' && limits?.maxProofAgeMs !== undefined;
     case 'invariant-broken':

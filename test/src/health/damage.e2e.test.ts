@@ -26,8 +26,10 @@ test('status, the webhook and the console say what damage leaves restorable', sk
   ) as string;
 
   expect((await repository.run(['verify'])).exitCode).toBe(4);
-  const status = await repository.json<{ clusters: { problems: DescribedProblem[] }[] }>(['status']);
-  expect(status.clusters[0]!.problems).toMatchObject([{ id: 'proof-failed', severity: 'warning', message }]);
+  const { stdout, exitCode } = await repository.run(['status', '-o', 'json']);
+  const status = JSON.parse(stdout) as { clusters: { problems: DescribedProblem[] }[] };
+  expect(status.clusters[0]!.problems).toMatchObject([{ id: 'proof-failed', severity: 'critical', message }]);
+  expect(exitCode).toBe(8);
 
   await runTask('verify', { depth: 'read', scope: { kind: 'all' } });
   const sent = () => webhook.calls.flatMap(({ body }) => notificationSchema.parse(JSON.parse(body)).happenings);
