@@ -52,7 +52,7 @@ jobs:
           - tools/mutate/mutate.sh --every 3 members directories
           - tools/mutate/mutate.sh --every 3 deleting encrypting ranges
           - tools/mutate/mutate.sh fencing histories roles state-directory flushing reserve defragmenting
-          - tools/mutate/mutate.sh sparing restored copying
+          - tools/mutate/mutate.sh sparing restored copying outcomes
           - tools/mutate/mutate.sh pauses times tenants bumping
     runs-on: ubuntu-24.04
     # The tests take their older servers, Chromium and Prometheus from Debian's packages.
