@@ -51,16 +51,16 @@ export async function askServices(address: ServicesAddress): Promise<ServicesAns
     });
     const statusRequest =
       cluster === undefined ? askFleetStatus(bus) : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
-    const status = await statusRequest.catch((error: unknown) => {
+    const rethrow = (error: unknown): never => {
       throw nats === undefined && bus.nc.isClosed() ? stoppedMeanwhile(stateDir) : error;
-    });
+    };
+    const status = await statusRequest.catch(rethrow);
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     const { reports, ...page } = await fetchReports(bus, address, status).catch((error: unknown) => {
       // Without a list of the services, NATS has lost its data or its leader, which is reported as such.
-      if (status.services === undefined) return { reports: new Map<string, ClusterReport>() };
-      throw error;
+      return status.services === undefined ? { reports: new Map<string, ClusterReport>() } : rethrow(error);
     });
     const problems = [
       ...judgeServices(status.services ?? {}, { isFleet: nats !== undefined }),
