@@ -267,6 +267,13 @@ describe('etcd works', () => {
       'critical NO-QUORUM',
     ],
     ['the daemon has vanished with it', { ...lost, lease: lease(90) }, 'critical NO-QUORUM'],
+    ['the daemon was stopped before it', { ...lost, lease: lease(90, STOPPED) }, 'warning no-quorum'],
+    ['a new daemon sees the outage begin', { ...lost, ...reported({}), lease: lease(90) }, 'warning no-quorum'],
+    [
+      'a new daemon finds it recorded',
+      { ...lost, ...reported({}), lease: lease(5, { silentMs: 30_000 }) },
+      'critical NO-QUORUM',
+    ],
     ['a certificate has eight days left', validFor(8), 'warning certificate-expires'],
     ['a certificate has six days left', validFor(6), 'critical CERTIFICATE-EXPIRES'],
     ['a recovery has stopped it', recovering(590, 599), 'warning etcd-unreachable'],

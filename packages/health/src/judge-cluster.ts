@@ -115,9 +115,13 @@ function outageSince(facts: HealthFacts, problems: readonly HealthProblem[], now
   const outage = problems.find(({ id }) => OUTAGE_IDS.includes(id));
   if (outage === undefined) return undefined;
   const { report, lease, alertedOutage, observed } = facts;
-  const starts = [outage.since, outageStart(report?.capture?.etcd), alertedOutage?.since, lease?.unseenSince];
+  const hasWatcher = nowMs - Date.parse(report?.capture?.at ?? '') <= WATCHER_SILENT_MS;
+  // Beside a watcher, the lease counts only if it has recorded the silence, and not because it was not renewed.
+  const isRecorded = (lease?.unseenSince ?? '') < (lease?.renewedAt ?? '');
+  const unseenSince = hasWatcher && !isRecorded ? undefined : lease?.unseenSince;
+  const starts = [outage.since, outageStart(report?.capture?.etcd), alertedOutage?.since, unseenSince];
   const times = starts.flatMap((at) => (at === undefined ? [] : Date.parse(at)));
-  const hasWitness = observed !== undefined || nowMs - Date.parse(report?.capture?.at ?? '') <= WATCHER_SILENT_MS;
+  const hasWitness = observed !== undefined || hasWatcher;
   return times.length === 0 && !hasWitness ? -Infinity : Math.min(...times, observed?.outageSinceMs ?? nowMs, nowMs);
 }
 

@@ -1,6 +1,6 @@
 import type { LeaseFacts } from '@etcd-ops/bus';
 import { etcdSilentMs, lastWriter, renewalMs, type WriterEntry } from '@etcd-ops/core';
-import { OUTAGE_MS } from './health-limits.ts';
+import { currentLimitMs, OUTAGE_MS } from './health-limits.ts';
 
 /** A smaller difference between the clocks of a writer and a store may be only the duration of the request. */
 const SKEW_MS_MIN = 10_000;
@@ -36,8 +36,9 @@ export function summarizeLease(records: readonly WriterEntry[], clockAheadMs = 0
   const { record, modifiedAtMs } = last;
   const { timeline, due, deltaPeriodMs, isSuspended } = record;
   const renewMs = renewalMs(record);
-  // A running daemon would record an outage only with its next renewal.
-  const sinceRenewalMs = etcdSilentMs(last) >= OUTAGE_MS ? -etcdSilentMs(last) : record.state === 'ended' ? 0 : renewMs;
+  // A running daemon would record an outage only with its next renewal. A clean stop says nothing about etcd, until the limit.
+  const sinceRenewalMs =
+    etcdSilentMs(last) >= OUTAGE_MS ? -etcdSilentMs(last) : record.state === 'ended' ? currentLimitMs() : renewMs;
   return {
     seen,
     since: byOwnClock(record.since, last),
