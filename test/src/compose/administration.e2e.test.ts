@@ -91,7 +91,8 @@ test(
       await rebuilt.up();
       await store(rebuilt, outside, 'after the loss');
       await eventually(() => outside.webhookCalls.join().includes('billing is no longer backed up'), WAIT);
-      expect(await rebuilt.tool('cli', 'status')).toContain('billing is no longer backed up');
+      const shown = await rebuilt.tool('--entrypoint=sh', 'cli', '-c', 'etcd-ops status || [ $? = 8 ]');
+      expect(shown).toContain('billing is no longer backed up');
       await restoreCluster(rebuilt, outside, time);
     });
   },

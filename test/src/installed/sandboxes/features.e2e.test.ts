@@ -112,8 +112,8 @@ describe('the optional features in etcd-ops-snapshot.service', skipFor(missingFo
   test('commands for people begin with sudo, and those in JSON do not', async () => {
     await untilWritten('notified', /sudo etcd-ops undelete --deletion/);
     await untilWritten('notified', /"command":\["etcd-ops","undelete"/);
-    expect(await host.shell('etcd-ops status')).toMatch(/^ +sudo etcd-ops undelete --deletion/m);
-    expect(await host.shell('etcd-ops status -o json')).not.toContain('sudo');
+    expect(await host.shell('etcd-ops status || [ $? = 8 ]')).toMatch(/^ +sudo etcd-ops undelete --deletion/m);
+    expect(await host.shell('etcd-ops status -o json || [ $? = 8 ]')).not.toContain('sudo');
   });
 
   test.for(['status', 'check', 'list', 'undelete --prefix /app/'])('`%s` without sudo asks for it', async (command) => {
