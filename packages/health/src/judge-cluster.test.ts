@@ -133,6 +133,11 @@ describe('the backups are current', () => {
     ],
     ['the watcher has gone', reported({ ...unwatched, lease: lease(200) }), 'warning not-captured'],
     ['the watcher has gone for long', reported({ ...unwatched, lease: lease(271) }), 'critical NOT-CAPTURED'],
+    [
+      'it stored a delta after its last renewal',
+      reported({ ...unwatched, durable: { ...END, at: ago(260) }, lease: lease(300) }),
+      'warning not-captured',
+    ],
     ['a new cluster waits for its first backup', first(269), 'warning first-backup'],
     ['a new cluster gets no backup', first(271), 'critical FIRST-BACKUP'],
     ['a full snapshot is an hour late', reported({ last: lastFull(2 * HOUR) }), 'good'],

@@ -117,7 +117,8 @@ function withoutWriterMs(
 ): number | undefined {
   const capturedMs = report?.capture?.watching === true ? Date.parse(report.capture.at) : undefined;
   const leaseMs = renewedAt && Math.min(nowMs, Date.parse(renewedAt) + Math.max(0, renewMs - RENEWAL_MS));
-  const ranMs = newestOf(nowMs, leaseMs ? [capturedMs, leaseMs, uploadedMs] : [capturedMs]);
+  const storedMs = uploadedMs ?? parseTime(report?.durable?.at);
+  const ranMs = newestOf(nowMs, leaseMs ? [capturedMs, leaseMs, storedMs] : [capturedMs]);
   return ranMs && nowMs - ranMs;
 }
 
