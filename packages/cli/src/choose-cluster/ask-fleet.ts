@@ -1,4 +1,4 @@
-import { askFleetStatus, type ClusterSpec } from '@etcd-ops/bus';
+import { askFleetStatus, clusterKey, clusterSpecs, type ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, isMissing, orError } from '@etcd-ops/core';
 import {
   connectFleet,
@@ -35,7 +35,12 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetAddr
     await using bus = await (access === undefined || record?.hasEnded === true
       ? connectFleet({ ...options, ...directory, storageProvider: 'Local', bucket: '.' })
       : connectTo(access));
-    return (await readSpecs(bus)).flatMap(({ spec }) => spec ?? []);
+    const registered = (await readSpecs(bus)).flatMap(({ spec }) => spec ?? []);
+    if (registered.length > 0 || record === undefined) return registered;
+    // A daemon that is starting has not registered its clusters yet. A cluster that was removed has left a marker.
+    const recorded = specsOfStateDir(stateDir!);
+    const removals = await Promise.all(recorded.map(({ name }) => clusterSpecs(bus).wasDeleted(clusterKey(name))));
+    return removals.includes(true) ? [] : recorded;
   });
   if (isEtcdOpsError(specsOrError) && record === undefined) throw specsOrError;
   const source =
