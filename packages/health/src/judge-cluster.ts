@@ -22,7 +22,7 @@ export interface Health {
   outcomes: Outcomes;
   /** The cluster's own problems, most urgent first. */
   problems: JudgedProblem[];
-  /** The results of six single checks, for programs that read them. Nothing is judged by them. */
+  /** The results of six single checks, which are evidence for the outcomes. No caller may judge by them. */
   invariants: Invariants;
   /** Whether a heartbeat may promise that a recent state can be restored. */
   isProtected: boolean;

@@ -67,7 +67,7 @@ export function judgeCurrent(
     return { ...unlimited, isRecent: isKnown && (hasLimit || ageMs === 0) };
   }
 
-  const full = fullDeadline(facts, nowMs);
+  const full = fullDeadline(facts, settings, nowMs);
   const [isFullLate, fullSince] = [nowMs >= full.deadlineMs, new Date(full.newestMs).toISOString()];
   if (deltaPeriodMs === 0 && stored !== undefined) {
     const problems = isFullLate && !lacksDaemon ? withDelay([...found], fullSince, report) : [...found];
@@ -149,14 +149,17 @@ function isEtcdAhead(
 }
 
 /** Returns the time of the newest full snapshot, and when the next one is overdue. One is taken at every tick, even without changes. */
-function fullDeadline(facts: HealthFacts, nowMs: number): { newestMs: number; deadlineMs: number } {
+function fullDeadline(
+  facts: HealthFacts,
+  { snapshots, timezone = 'UTC' }: ReturnType<typeof recordedSettings>,
+  nowMs: number,
+): { newestMs: number; deadlineMs: number } {
   const { report } = facts;
   const backups = readableBackups(facts);
   const { ok = false, at, tick } = report?.last['full'] ?? {};
   // A failed snapshot keeps the `tick` of the last successful one.
   const times = [parseTime(ok ? at : tick), report?.repository?.lastStored?.full?.timeMs, backups?.newestFull?.timeMs];
   const newestMs = newestOf(nowMs, times) ?? nowMs;
-  const { snapshots, timezone = 'UTC' } = recordedSettings(backups?.record);
   const schedule = report?.schedules.full ?? snapshots?.schedule;
   // Another host may have taken a snapshot since this one's last. The age is tested first, because finding a tick is slow.
   const isUnread = (backups ?? report?.repository) === undefined;

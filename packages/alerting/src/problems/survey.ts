@@ -1,4 +1,11 @@
-import { judgeApply, judgeNodes, judgeServices, type HealthFacts, type HealthProblem } from '@etcd-ops/health';
+import {
+  judgeApply,
+  judgeNodes,
+  judgeServices,
+  type HealthFacts,
+  type HealthProblem,
+  type Installation,
+} from '@etcd-ops/health';
 import {
   askFleetPage,
   failureOf,
@@ -85,10 +92,7 @@ export async function surveyServices(bus: Bus, options: SurveyOptions = {}): Pro
 }
 
 /** Adds the problems of the last `etcd-ops apply` and of the NATS nodes. Their alerts are resolved only if the restorer knows about them. */
-export function withInstallation(
-  survey: Survey,
-  { lastApply, degradedNodes }: { [Name in 'lastApply' | 'degradedNodes']?: FleetAnswer[Name] | undefined },
-): Survey {
+export function withInstallation(survey: Survey, { lastApply, degradedNodes }: Omit<Installation, 'services'>): Survey {
   const nodeProblems = judgeNodes(degradedNodes, { isAlert: true });
   const isKnown: Record<string, boolean> = {
     'apply-failed': lastApply !== undefined,
