@@ -12,6 +12,7 @@ import { useBrowsing, type Browsing } from './keys/browsing.ts';
 import { focusDifference } from './keys/diff-view.tsx';
 import { KeysPage } from './keys/keys-page.tsx';
 import { useLive } from './live/use-live.ts';
+import { ErrorBoundary } from './parts/error-boundary.tsx';
 import { Failure, PendingPage } from './parts/failure.tsx';
 import { lazily } from './parts/lazily.tsx';
 import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
@@ -91,7 +92,9 @@ function FrameOfCluster({ route: wanted, clusters }: ClusterProps): ReactNode {
   return (
     <>
       <TopBar route={route} clusters={clusters} isLive={isLive} onShortcuts={showShortcuts} />
-      <ClusterPages key={cluster} route={route} isFleet={isFleet} canRestore={canRestore} />
+      <ErrorBoundary key={cluster} isPage>
+        <ClusterPages route={route} isFleet={isFleet} canRestore={canRestore} />
+      </ErrorBoundary>
       <ShortcutList dialog={dialog} isFleet={isFleet} canRestore={canRestore} />
     </>
   );
@@ -131,7 +134,9 @@ function FleetPages({ page }: { page: Page }): ReactNode {
         onShortcuts={showShortcuts}
       />
       <Suspense fallback={<PendingPage title="etcd-ops" error={null} />}>
-        {page === 'tasks' ? <TasksPage /> : page === 'audit' ? <AuditPage /> : <FleetPage />}
+        <ErrorBoundary isPage>
+          {page === 'tasks' ? <TasksPage /> : page === 'audit' ? <AuditPage /> : <FleetPage />}
+        </ErrorBoundary>
       </Suspense>
       <ShortcutList dialog={dialog} isFleet canRestore />
     </>

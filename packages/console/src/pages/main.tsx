@@ -6,6 +6,7 @@ import { SignedIn } from './access/signed-in.tsx';
 import { App } from './app.tsx';
 import { ApiProblem } from './base/api.ts';
 import { retryTogether } from './base/retry-together.ts';
+import { ErrorBoundary } from './parts/error-boundary.tsx';
 import { keepFocus } from './parts/keep-focus.ts';
 
 const SESSION_CODES = ['SIGN_IN_NEEDED', 'LINK_NEEDED'];
@@ -38,9 +39,11 @@ keepFocus(root);
 createRoot(root).render(
   <StrictMode>
     <QueryClientProvider client={queries}>
-      <SignedIn>
-        <App />
-      </SignedIn>
+      <ErrorBoundary isPage>
+        <SignedIn>
+          <App />
+        </SignedIn>
+      </ErrorBoundary>
     </QueryClientProvider>
   </StrictMode>,
 );

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
 import type { ClusterRoute } from '../base/route.ts';
 import { zonedTime } from '../base/times.ts';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { BackUp } from './back-up.tsx';
 import { BackupList } from './backup-list.tsx';
 import { useBackupTexts } from './backup-texts.ts';
@@ -27,8 +28,12 @@ export function BackupsPage(props: {
         <p>{texts.about(zonedTime(Date.parse(timeline.asOf), language))}</p>
         {hasServices && <BackUp cluster={cluster} pins={timeline.pins} />}
       </div>
-      <BackupList cluster={cluster} timeline={timeline} />
-      <Pins cluster={cluster} timeline={timeline} moment={moment} hasServices={hasServices} />
+      <ErrorBoundary>
+        <BackupList cluster={cluster} timeline={timeline} />
+      </ErrorBoundary>
+      <ErrorBoundary>
+        <Pins cluster={cluster} timeline={timeline} moment={moment} hasServices={hasServices} />
+      </ErrorBoundary>
     </main>
   );
 }

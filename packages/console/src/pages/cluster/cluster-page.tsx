@@ -10,6 +10,7 @@ import { Stale } from '../fleet/fleet-page.tsx';
 import { isDown } from '../fleet/state-words.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { readable } from '../keys/readable.ts';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { criticalFirst, oncePerCause } from '../problems/causes.ts';
@@ -111,27 +112,45 @@ export function ClusterPage(props: {
         )}
       {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
       {isAnswered && timeline !== undefined && !(isTimelineUnreadable && timeline.newest === undefined) && (
-        <Evidence cluster={cluster} timeline={timeline} report={report} outcomes={health.outcomes} seen={memberState} />
+        <ErrorBoundary>
+          <Evidence
+            cluster={cluster}
+            timeline={timeline}
+            report={report}
+            outcomes={health.outcomes}
+            seen={memberState}
+          />
+        </ErrorBoundary>
       )}
       {isAnswered && timeline?.newest !== undefined && (
-        <TimelineBrowser
-          route={route}
-          moment={moment}
-          timeline={timeline}
-          restorableTo={data?.cluster.restorableTo}
-          isDown={data !== undefined && isDown(data.cluster)}
-          alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
-          hasMain={!isProblemHeadline}
-          isFailureShown={isTimelineUnreadable || isStoreProblemListed || verdict !== undefined}
-        />
+        <ErrorBoundary>
+          <TimelineBrowser
+            route={route}
+            moment={moment}
+            timeline={timeline}
+            restorableTo={data?.cluster.restorableTo}
+            isDown={data !== undefined && isDown(data.cluster)}
+            alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
+            hasMain={!isProblemHeadline}
+            isFailureShown={isTimelineUnreadable || isStoreProblemListed || verdict !== undefined}
+          />
+        </ErrorBoundary>
       )}
       {data !== undefined && verdict === undefined && (timeline !== undefined || isTimelineUnreadable) && (
         <div className="cluster-facts">
-          <Health details={data} seen={memberState} />
+          <ErrorBoundary>
+            <Health details={data} seen={memberState} />
+          </ErrorBoundary>
           <OutcomeList outcomes={health.outcomes} unconfigured={data.cluster.unconfigured} />
-          <Mirrors mirrors={data.mirrors} />
-          <Tasks cluster={cluster} tasks={data.tasks} onStart={refetch} />
-          <Settings cluster={cluster} />
+          <ErrorBoundary>
+            <Mirrors mirrors={data.mirrors} />
+          </ErrorBoundary>
+          <ErrorBoundary>
+            <Tasks cluster={cluster} tasks={data.tasks} onStart={refetch} />
+          </ErrorBoundary>
+          <ErrorBoundary>
+            <Settings cluster={cluster} />
+          </ErrorBoundary>
         </div>
       )}
       {verdict !== undefined && (

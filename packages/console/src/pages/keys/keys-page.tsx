@@ -5,6 +5,7 @@ import { momentPath } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
 import { go, hrefOf, type ClusterRoute } from '../base/route.ts';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { NothingRestorable } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { RollbackLink } from '../rollback/rollback-link.tsx';
@@ -114,17 +115,20 @@ function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps)
             )}
           </TreeTools>
           {text.trim() === '' ? (
-            <KeyTree
-              key={`${by}/${separator}/${onlyDifferences}`}
-              source={{ path, since, by, separator, onlyDifferences }}
-              selected={key}
-              onFolder={setFolder}
-              picking={since === undefined ? undefined : browsing}
-              onKey={onKey}
-              browsing={browsing}
-            />
+            <ErrorBoundary key={`${by}/${separator}/${onlyDifferences}`}>
+              <KeyTree
+                source={{ path, since, by, separator, onlyDifferences }}
+                selected={key}
+                onFolder={setFolder}
+                picking={since === undefined ? undefined : browsing}
+                onKey={onKey}
+                browsing={browsing}
+              />
+            </ErrorBoundary>
           ) : (
-            <SearchResults path={path} text={text} onKey={onKey} inValues={inValues && mayRead} selected={key} />
+            <ErrorBoundary>
+              <SearchResults path={path} text={text} onKey={onKey} inValues={inValues && mayRead} selected={key} />
+            </ErrorBoundary>
           )}
           {since !== undefined && <PickedFoot route={route} browsing={browsing} />}
           {since !== undefined && folder?.select !== undefined && text.trim() === '' && (
@@ -138,17 +142,20 @@ function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps)
           </section>
         ) : (
           <>
-            <ValuePane
-              key={`value ${key}`}
-              route={route}
-              at={at}
-              since={since}
-              browsing={browsing}
-              name={key}
-              reveals={reveals}
-              onReveal={() => setRevealedKey(key)}
-            />
-            <HistoryPane key={`history ${key}`} route={route} at={at} name={key} reveals={reveals} />
+            <ErrorBoundary key={`value ${key}`}>
+              <ValuePane
+                route={route}
+                at={at}
+                since={since}
+                browsing={browsing}
+                name={key}
+                reveals={reveals}
+                onReveal={() => setRevealedKey(key)}
+              />
+            </ErrorBoundary>
+            <ErrorBoundary key={`history ${key}`}>
+              <HistoryPane route={route} at={at} name={key} reveals={reveals} />
+            </ErrorBoundary>
           </>
         )}
       </main>

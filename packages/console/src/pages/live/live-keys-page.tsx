@@ -5,6 +5,7 @@ import { useTexts } from '../base/preferences.ts';
 import { mayLeave } from '../base/unsaved.ts';
 import type { Browsing } from '../keys/browsing.ts';
 import { readable } from '../keys/readable.ts';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { CreatePane, type NewKey } from './create-pane.tsx';
@@ -63,17 +64,19 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
       />
       <NoticeBar writes={writes} />
       <main className={key === undefined || newKey !== undefined ? 'keys' : 'keys has-key'}>
-        <LiveTreePane
-          cluster={cluster}
-          live={live}
-          browsing={browsing}
-          onKey={onKey}
-          revision={treeState.revision}
-          selected={key}
-          isBeside={newKey !== undefined}
-          onCreate={onCreate}
-          onDelete={setPrefixToDelete}
-        />
+        <ErrorBoundary>
+          <LiveTreePane
+            cluster={cluster}
+            live={live}
+            browsing={browsing}
+            onKey={onKey}
+            revision={treeState.revision}
+            selected={key}
+            isBeside={newKey !== undefined}
+            onCreate={onCreate}
+            onDelete={setPrefixToDelete}
+          />
+        </ErrorBoundary>
         {newKey !== undefined ? (
           // Use a React key to reset the form when the back button leads to another etcd key. Otherwise the form would keep text that the
           // user agreed to discard.
@@ -92,15 +95,16 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
             {!canWrite && <NoWrites cluster={cluster} />}
           </section>
         ) : (
-          <LiveValuePanes
-            key={key}
-            route={route}
-            canWrite={canWrite}
-            hasBackups={hasBackups}
-            writes={writes}
-            name={key}
-            onCopy={setNewKey}
-          />
+          <ErrorBoundary key={key}>
+            <LiveValuePanes
+              route={route}
+              canWrite={canWrite}
+              hasBackups={hasBackups}
+              writes={writes}
+              name={key}
+              onCopy={setNewKey}
+            />
+          </ErrorBoundary>
         )}
       </main>
       {prefixToDelete !== undefined && (

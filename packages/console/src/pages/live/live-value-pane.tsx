@@ -12,6 +12,7 @@ import { PlainText } from '../keys/plain-text.tsx';
 import { lastNameOf, readableKey } from '../keys/readable.ts';
 import { factsOf, formsOf, plainTextIn, textIn } from '../keys/value-forms.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
@@ -88,15 +89,17 @@ export function LiveValuePanes({ route, name, canWrite, hasBackups, writes, onCo
         )}
         {older.error !== null && <Failure error={older.error} onRetry={() => void older.refetch()} />}
       </section>
-      <LiveHistoryPane
-        route={route}
-        name={name}
-        compared={compared}
-        hasBackups={hasBackups}
-        reveals={reveals}
-        current={data?.value?.modRevision}
-        onCompare={setCompared}
-      />
+      <ErrorBoundary>
+        <LiveHistoryPane
+          route={route}
+          name={name}
+          compared={compared}
+          hasBackups={hasBackups}
+          reveals={reveals}
+          current={data?.value?.modRevision}
+          onCompare={setCompared}
+        />
+      </ErrorBoundary>
     </>
   );
 }

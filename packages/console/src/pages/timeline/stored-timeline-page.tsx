@@ -8,6 +8,7 @@ import { Evidence } from '../cluster/safety-summary.tsx';
 import { healthOfStatus } from '../cluster/shown-health.ts';
 import { StatusVerdict, useVerdict, useWriterNote } from '../cluster/status-verdict.tsx';
 import { AlarmStrip } from '../deleted/alarm-strip.tsx';
+import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Problems } from '../problems/problems.tsx';
 import { usePresentMembers } from '../problems/use-present-members.ts';
@@ -51,14 +52,16 @@ export function StoredTimelinePage(props: {
       {!timeline && timelineQuery.error === null && <Waiting>{common.loading}</Waiting>}
       {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} outcomes={outcomes} />}
       {timeline?.newest !== undefined && (
-        <TimelineBrowser
-          {...props}
-          timeline={timeline}
-          isDown={members.outages.length > 0}
-          alarms={timeline.pins.filter(({ alarm }) => alarm !== undefined)}
-          hasMain={!leads}
-          isFailureShown={timelineQuery.error !== null || isStoreReported}
-        />
+        <ErrorBoundary>
+          <TimelineBrowser
+            {...props}
+            timeline={timeline}
+            isDown={members.outages.length > 0}
+            alarms={timeline.pins.filter(({ alarm }) => alarm !== undefined)}
+            hasMain={!leads}
+            isFailureShown={timelineQuery.error !== null || isStoreReported}
+          />
+        </ErrorBoundary>
       )}
       {verdict?.outcomes !== undefined && (
         <div className="cluster-facts">
