@@ -12,6 +12,8 @@ export const WEBHOOK = 'the webhook';
 export const RULES = 'the alert rules';
 
 export interface Observer extends Sight {
+  /** Whether each question starts a process. */
+  isCommand?: boolean;
   /** Returns undefined while there is nothing to ask. */
   ask(): Promise<Reading | undefined>;
 }
@@ -45,8 +47,10 @@ export function observersOn(role: string, seats: () => readonly Seat[], lacks?: 
       },
     };
   };
-  const command = (what: string, ...flags: string[]): Observer =>
-    observer(what, LAG_MS.command, async (seat) => readCommand(await seat.run([what, ...flags, '-o', 'json'])));
+  const command = (what: string, ...flags: string[]): Observer => ({
+    ...observer(what, LAG_MS.command, async (seat) => readCommand(await seat.run([what, ...flags, '-o', 'json']))),
+    isCommand: true,
+  });
   return [command('status'), command('check', '--max-age', '25h'), observer('the console', LAG_MS.console, askConsole)];
 }
 

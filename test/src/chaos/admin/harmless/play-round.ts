@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Random } from '@etcd-ops/core';
+import { Semaphore, type Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { expectHealthy } from '../../../observe/expect-healthy.ts';
 import { describeVerdict } from '../../oracle/oracle.ts';
@@ -15,6 +15,8 @@ import { mustBeCritical } from './truth.ts';
 const FAULT_PAUSE_MS = 10_000;
 /** After a repair, the observers are asked until no warning may remain. */
 const CLEARING_MS = RENEWAL_MS + LAG_MS.webhook + 2 * PAUSE_MS.rest;
+/** Rounds are set up one after another, because many servers that start together miss their time limits. */
+const SETUP = new Semaphore(1);
 
 export interface Layout<On extends Stage> {
   start: (owned: AsyncDisposableStack) => Promise<On>;
@@ -36,7 +38,7 @@ export interface Round {
 export async function playRound<On extends Stage>(layout: Layout<On>, round: Round): Promise<Outcome> {
   const { names, random, watchMs, onLine } = round;
   await using owned = new AsyncDisposableStack();
-  const stage = await layout.start(owned);
+  const stage = await SETUP.run(() => layout.start(owned));
   const transcript: string[] = [];
   const note = (text: string): void => {
     transcript.push(`${new Date().toISOString()} ${text.trim()}`);

@@ -1,4 +1,6 @@
+import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Semaphore } from '@etcd-ops/core';
 import { describeReports, isAbout, MOMENT_PERIOD_MS } from './judge.ts';
 import type { Answer, Evidence, Period, Reading } from './judge.ts';
 import type { Observer } from './observers.ts';
@@ -7,6 +9,8 @@ import { deriveTruths, type Moment, type Truth } from './truth.ts';
 /** The pause between two questions to one observer. Each command takes CPU time from the services, so the pace drops between the acts. */
 export const PAUSE_MS = { act: 3_000, rest: 20_000 };
 const ANSWER_MS_MAX = 180_000;
+/** The commands of all rounds take turns. Otherwise they would starve the services, and each answer would span many seconds. */
+const COMMANDS = new Semaphore(availableParallelism());
 
 /** Keeps asking all observers, and records their answers together with the truth. */
 export class Survey implements AsyncDisposable {
@@ -34,6 +38,9 @@ export class Survey implements AsyncDisposable {
     this.#pauseMs = pauseMs;
     try {
       await work();
+      // A command may still be waiting for its turn.
+      const endMs = Date.now() + ANSWER_MS_MAX;
+      while (!this.#hasAnswers(act.fromMs) && Date.now() < endMs) await delay(MOMENT_PERIOD_MS);
     } finally {
       act.untilMs = Date.now();
       this.#pauseMs = PAUSE_MS.rest;
@@ -42,7 +49,7 @@ export class Survey implements AsyncDisposable {
 
   /** Whether every observer has answered once. Prometheus knows nothing before its first scrape, and a fault may prevent that. */
   get isReady(): boolean {
-    return this.#observers.every(({ name }) => this.#answers.some(({ observer }) => observer === name));
+    return this.#hasAnswers(0);
   }
 
   /** Returns whether each observer has answered a question about each cluster that was asked after a time. */
@@ -68,22 +75,32 @@ export class Survey implements AsyncDisposable {
     await Promise.all(this.#loops);
   }
 
+  #hasAnswers(sinceMs: number): boolean {
+    const answers = this.#answers.filter(({ untilMs }) => untilMs >= sinceMs);
+    return this.#observers.every(({ name }) => answers.some(({ observer }) => observer === name));
+  }
+
   async #followTruth(read: () => readonly Moment[]): Promise<void> {
     for (; !this.#isOver; await delay(MOMENT_PERIOD_MS)) this.#moments.push(...read());
   }
 
   async #keepAsking(observer: Observer): Promise<void> {
     while (!this.#isOver) {
-      const fromMs = Date.now();
-      const timeout = delay(ANSWER_MS_MAX, failure('no answer in time'), { ref: false });
-      const reading = await Promise.race([observer.ask().catch(failure), timeout]);
+      await (observer.isCommand === true ? COMMANDS.run(() => this.#ask(observer)) : this.#ask(observer));
       const untilMs = Date.now();
-      if (reading !== undefined) this.#record({ ...reading, observer: observer.name, fromMs, untilMs });
-      // On a busy machine, a probe rests for as long as it has run, unless an act begins.
+      // A probe rests, unless an act begins.
       const acts = this.#acts.length;
-      const isResting = (): boolean => Date.now() - untilMs < Math.max(this.#pauseMs, untilMs - fromMs);
+      const isResting = (): boolean => Date.now() - untilMs < this.#pauseMs;
       while (!this.#isOver && acts === this.#acts.length && isResting()) await delay(MOMENT_PERIOD_MS);
     }
+  }
+
+  async #ask(observer: Observer): Promise<void> {
+    if (this.#isOver) return;
+    const fromMs = Date.now();
+    const timeout = delay(ANSWER_MS_MAX, failure('no answer in time'), { ref: false });
+    const reading = await Promise.race([observer.ask().catch(failure), timeout]);
+    if (reading !== undefined) this.#record({ ...reading, observer: observer.name, fromMs, untilMs: Date.now() });
   }
 
   #record(answer: Answer): void {
