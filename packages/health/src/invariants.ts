@@ -1,5 +1,6 @@
 // The six single checks of `-o json` and of the metric `etcdops_invariant`. They also supply the evidence without which an outcome is unknown.
 import type { EtcdFacts, ClusterReport } from '@etcd-ops/bus';
+import { comparePositions } from '@etcd-ops/core';
 import { INVARIANT_IDS, TRUTHS, type InvariantId, type Invariants, type Truth } from '@etcd-ops/texts';
 import { describeEtcd } from './members/describe-etcd.ts';
 import { readableBackups, type HealthFacts } from './health-facts.ts';
@@ -129,7 +130,7 @@ function isOtherHistory({ compared, report }: HealthFacts): boolean {
   if (capture?.watching !== true || storedEnd === undefined) return false;
   // The defaults keep a capture without a position from looking behind the store.
   const { timeline = Infinity, revision = Infinity, headRevision = 0 } = capture;
-  const isStoreAhead = (storedEnd.timeline - timeline || storedEnd.revision - Math.max(revision, headRevision)) > 0;
+  const isStoreAhead = comparePositions(storedEnd, { timeline, revision: Math.max(revision, headRevision) }) > 0;
   // A report that is clearly newer than the upload should include the uploaded revision.
   return isStoreAhead && Date.parse(capture.at) - Date.parse(storedEnd.at) > WATCHER_SILENT_MS;
 }

@@ -147,6 +147,29 @@ describe('the backups are current', () => {
     ['a reader sees a recent lease', stored({ lease: lease(55) }), 'good'],
     ['a reader sees no renewal, and no etcd', stored({ lease: lease(100) }), 'unknown'],
     ['a reader sees no renewal, and etcd ahead', stored({ lease: lease(100), ...ahead }), 'warning not-stored'],
+    [
+      'a slow reader has listed the store long before it asked etcd',
+      { backups: { ...BACKUPS, listedMs: agoMs(30) }, lease: lease(100), ...ahead },
+      'good',
+    ],
+    [
+      'the backups were behind when a slow reader listed them',
+      { backups: { ...BACKUPS, listedMs: agoMs(30) }, lease: lease(111), ...ahead },
+      'warning not-stored',
+    ],
+    [
+      'a revision is due',
+      stored({ lease: lease(1, { due: { revision: 501, at: ago(30) }, ...earlier(61) }) }),
+      'warning not-stored',
+    ],
+    [
+      'a revision has become due after the listing',
+      {
+        backups: { ...BACKUPS, listedMs: agoMs(20) },
+        lease: lease(1, { due: { revision: 501, at: ago(30) }, ...earlier(61) }),
+      },
+      'good',
+    ],
     ['the lease shows etcd ahead', stored({ lease: lease(1, earlier(100)) }), 'warning not-stored'],
     ['a large fleet renews slowly', stored({ lease: lease(900, { ttlMs: 3_000_000 }), ...ahead }), 'good'],
     ['a large fleet has stopped', stored({ lease: lease(1_300, { ttlMs: 3_000_000 }) }), 'critical NOT-STORED'],

@@ -1,5 +1,5 @@
 import type { ClusterReport, LeaseFacts } from '@etcd-ops/bus';
-import { storingMs } from '@etcd-ops/core';
+import { comparePositions, type HistoryPosition, storingMs } from '@etcd-ops/core';
 import { parseSchedule } from '@etcd-ops/service-kit/schedules';
 import { credibleAgeMs } from './backups/judge-repository.ts';
 import { recordedSettings } from './backups/recorded-facts.ts';
@@ -23,8 +23,6 @@ interface Currency {
   isRecent: boolean;
 }
 
-type Stored = { timeline: number; revision: number };
-
 /** Determines when the backups were last known to be current, and how long they may stay behind. */
 export function judgeCurrent(
   facts: HealthFacts,
@@ -37,26 +35,13 @@ export function judgeCurrent(
   const settings = recordedSettings(backups?.record);
   const deltaPeriodMs =
     report?.schedules.deltaPeriodMs ?? lease?.deltaPeriodMs ?? settings.snapshots?.deltaPeriodMs ?? DELTA_PERIOD_MS;
-  const stored = backups?.chain ?? (report && restorableState(report));
   const isOtherHistory = found.some(
     (one) => one.id === 'other-cluster' || (one.id === 'invariant-broken' && one.facts.invariant === 'history'),
   );
-  const headRevision = (facts.members && liveHead(facts.members))?.headRevision;
-  // By how many revisions the caller itself saw etcd ahead of the backups, or NaN.
-  const ahead = isOtherHistory ? NaN : (facts.compared?.ahead ?? (headRevision ?? NaN) - (stored?.revision ?? NaN));
-  const uploadedMs = backups?.end?.timeMs;
-  // An earlier revision is stored too, and the lease dates it even if the writer's clock is wrong. Seen after the upload, it was a rollback.
-  const isStored = (seen: Stored & { at: string }): boolean =>
-    compare(seen, stored) === 0 ||
-    (compare(seen, stored) < 0 && Date.parse(seen.at) <= (uploadedMs ?? 0) + Math.abs(lease?.aheadMs ?? 0));
-  const atMs = newestOf(nowMs, [
-    ahead === 0 ? nowMs : undefined,
-    report && reportedCurrentMs(report, nowMs),
-    report && stored && facts.observed?.currentAtMs,
-    uploadedMs,
-    ...(lease?.seen ?? []).filter(isStored).map(({ at }) => Date.parse(at)),
-  ]);
-  const ageMs = nowMs - (atMs ?? NaN);
+  const { stored, atMs, isAhead } = compareWithEtcd(facts, { lease, isOtherHistory, nowMs });
+  // A slow command must not count the time since its listing, in which the store may have caught up.
+  const listedMs = backups?.listedMs ?? nowMs;
+  const ageMs = Math.max(0, listedMs - (atMs ?? NaN));
   const isKnown = atMs !== undefined && !isOtherHistory;
   const all = [...found, ...(facts.fleetProblems ?? [])];
   const unlimited = { problems: [...found], atMs, deadlineMs: Infinity, isKnown };
@@ -83,7 +68,7 @@ export function judgeCurrent(
   // The report of a watcher is always recent, but the lease of a large fleet is renewed less often.
   const renewalMs = Math.max(RENEWAL_MS, report?.capture === undefined ? (lease?.renewMs ?? 0) : 0);
   const limitMs = currentLimitMs(deltaPeriodMs) + renewalMs - RENEWAL_MS;
-  const idleMs = lease && withoutWriterMs(lease, { report, uploadedMs, nowMs });
+  const idleMs = lease && withoutWriterMs(lease, facts, nowMs);
   // A host that another writer keeps out backs up nothing, however current the backups of that writer are.
   const refusal = found.find((one) => one.id === 'not-captured' && one.facts.failure?.code === 'REPOSITORY_IN_USE');
   const deadlineMs = Math.min(
@@ -91,9 +76,9 @@ export function judgeCurrent(
     nowMs - (idleMs ?? -Infinity) + currentLimitMs(deltaPeriodMs),
   );
   const isRecent = ageMs <= renewalMs + storingMs(deltaPeriodMs);
-  const isAhead = stored !== undefined && isEtcdAhead(stored, { ahead, lease, report });
   // The lease names a revision that should have been uploaded, which also reveals a capture that lags on a busy etcd.
-  const isDue = compare(lease?.due, stored) > 0 && nowMs - Date.parse(lease!.due!.at) > storingMs(deltaPeriodMs);
+  const isDue =
+    comparePositions(lease?.due, stored) > 0 && listedMs - Date.parse(lease!.due!.at) > storingMs(deltaPeriodMs);
   const isBehind = isAhead && ageMs > 0 && (!isRecent || (isDue && report === undefined));
   // The lease in a report may have been read a whole renewal ago.
   const isDelayed = nowMs >= deadlineMs || isBehind || (idleMs ?? 0) > 2 * RENEWAL_MS + storingMs(deltaPeriodMs);
@@ -110,14 +95,42 @@ export function judgeCurrent(
   };
 }
 
+/** Returns the newest stored state, when etcd was last seen at a stored revision, and whether etcd has been seen beyond that state. */
+function compareWithEtcd(
+  facts: HealthFacts,
+  { lease, isOtherHistory, nowMs }: { lease: LeaseFacts | undefined; isOtherHistory: boolean; nowMs: number },
+): { stored: HistoryPosition | undefined; atMs: number | undefined; isAhead: boolean } {
+  const { report, members, compared, observed } = facts;
+  const { seen = [], aheadMs: skewMs = 0 } = lease ?? {};
+  const backups = readableBackups(facts);
+  const stored = backups?.chain ?? (report && restorableState(report));
+  const liveRevision = (members && liveHead(members))?.headRevision;
+  // By how many revisions the caller itself saw etcd ahead of the backups, or NaN.
+  const ahead = isOtherHistory ? NaN : (compared?.ahead ?? (liveRevision ?? NaN) - (stored?.revision ?? NaN));
+  const uploadedMs = backups?.end?.timeMs ?? 0;
+  // An earlier revision is stored too, and the lease dates it even if the writer's clock is wrong. Seen after the upload, it was a rollback.
+  const isStored = (one: HistoryPosition & { at: string }): boolean =>
+    comparePositions(one, stored) === 0 ||
+    (comparePositions(one, stored) < 0 && Date.parse(one.at) <= uploadedMs + Math.abs(skewMs));
+  const atMs = newestOf(nowMs, [
+    ahead === 0 ? nowMs : undefined,
+    report && reportedCurrentMs(report, nowMs),
+    report && stored && observed?.currentAtMs,
+    uploadedMs,
+    ...seen.filter(isStored).map(({ at }) => Date.parse(at)),
+  ]);
+  const { timeline = stored?.timeline ?? 0, headRevision = 0, seen: polled } = report?.capture ?? {};
+  const heads = [{ timeline, revision: Math.max(headRevision, polled?.revision ?? 0) }, ...seen];
+  const isAhead = stored !== undefined && (ahead > 0 || heads.some((head) => comparePositions(head, stored) > 0));
+  return { stored, atMs, isAhead };
+}
+
 /** Returns for how long no writer has run. A watcher that keeps starting, but captures nothing, is no writer. */
-function withoutWriterMs(
-  { renewedAt, renewMs = 0 }: LeaseFacts,
-  { report, uploadedMs, nowMs }: { report: ClusterReport | undefined; uploadedMs: number | undefined; nowMs: number },
-): number | undefined {
-  const capturedMs = report?.capture?.watching === true ? Date.parse(report.capture.at) : undefined;
+function withoutWriterMs({ renewedAt, renewMs = 0 }: LeaseFacts, facts: HealthFacts, nowMs: number) {
+  const { capture, durable } = facts.report ?? {};
+  const capturedMs = capture?.watching === true ? Date.parse(capture.at) : undefined;
   const leaseMs = renewedAt && Math.min(nowMs, Date.parse(renewedAt) + Math.max(0, renewMs - RENEWAL_MS));
-  const storedMs = uploadedMs ?? parseTime(report?.durable?.at);
+  const storedMs = readableBackups(facts)?.end?.timeMs ?? parseTime(durable?.at);
   const ranMs = newestOf(nowMs, leaseMs ? [capturedMs, leaseMs, storedMs] : [capturedMs]);
   return ranMs && nowMs - ranMs;
 }
@@ -139,15 +152,6 @@ function hasAllSources(facts: HealthFacts): boolean {
   return report?.lease !== undefined && (report.repository !== undefined || isUntouched);
 }
 
-function isEtcdAhead(
-  stored: Stored,
-  known: { ahead: number; lease: LeaseFacts | undefined; report: ClusterReport | undefined },
-): boolean {
-  const { timeline = stored.timeline, headRevision = 0, seen } = known.report?.capture ?? {};
-  const heads = [{ timeline, revision: Math.max(headRevision, seen?.revision ?? 0) }, ...(known.lease?.seen ?? [])];
-  return known.ahead > 0 || heads.some((head) => compare(head, stored) > 0);
-}
-
 /** Returns the time of the newest full snapshot, and when the next one is overdue. One is taken at every tick, even without changes. */
 function fullDeadline(
   facts: HealthFacts,
@@ -166,13 +170,6 @@ function fullDeadline(
   if (isUnread || schedule === undefined || nowMs - newestMs < FULL_LATE_MS) return { newestMs, deadlineMs: Infinity };
   const dueMs = parseSchedule(schedule, report?.schedules.timezone ?? timezone).next(newestMs);
   return { newestMs, deadlineMs: (dueMs ?? Infinity) + FULL_LATE_MS };
-}
-
-/** Orders two states by timeline, and then by revision. The result is NaN if one is missing. */
-function compare(left: Stored | undefined, right: Stored | undefined): number {
-  return left === undefined || right === undefined
-    ? NaN
-    : left.timeline - right.timeline || left.revision - right.revision;
 }
 
 /** Returns the newest of some times. A time in the future comes from a wrong clock, and shows nothing. */

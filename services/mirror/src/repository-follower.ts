@@ -1,4 +1,4 @@
-import { isEtcdOpsError, type Clock, type DeltaEntry, type RestoreTarget } from '@etcd-ops/core';
+import { comparePositions, isEtcdOpsError, type Clock, type DeltaEntry, type RestoreTarget } from '@etcd-ops/core';
 import {
   type Checkpoint,
   type KeyMapping,
@@ -172,7 +172,7 @@ export class RepositoryFollower {
     const { copying, skippedUpTo, source, revision } = checkpoint;
     const base = copying === true ? skippedUpTo : { timeline: source.timeline, revision };
     // The subtractions compare by timeline, and then by revision. A copy of a state that is not after the base is a rollback.
-    if (base === undefined || (plan.timeline - base.timeline || plan.revision - base.revision) <= 0) return undefined;
+    if (base === undefined || comparePositions(plan, base) <= 0) return undefined;
     return await this.#findIfKept(base);
   }
 

@@ -220,12 +220,13 @@ async function readStore(request: CheckRequest): Promise<StoreReading> {
   // `list` is true if the store could be listed, and otherwise holds the error.
   if (probed.list !== true) return unreadable(probed.list);
   const read = await orError(async () => {
+    const listedMs = Date.now();
     const [inventory, proofs] = await Promise.all([
       readInventory(store, cluster, { signal }),
       readProofs(store, cluster, { signal }),
     ]);
     const keys = { decryption: { identities }, naming: { identities: () => Promise.resolve(identities) } };
-    const backups = await readBackupFacts(store, { inventory, proofs, ...keys, nowMs: Date.now(), signal });
+    const backups = await readBackupFacts(store, { inventory, proofs, ...keys, listedMs, nowMs: Date.now(), signal });
     const { writers, lease } = await readLease(store, inventory, { clockAheadMs: request.clockAheadMs, signal });
     return { probed, inventory, backups, writers, lease };
   });

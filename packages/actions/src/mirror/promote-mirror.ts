@@ -1,4 +1,4 @@
-import { EtcdOpsError, pollUntil, systemClock, type Warning } from '@etcd-ops/core';
+import { comparePositions, EtcdOpsError, pollUntil, systemClock, type Warning } from '@etcd-ops/core';
 import { KeyMapping, readLeaseRecords, type StoredRequests } from '@etcd-ops/etcd-client/mirror-records';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
@@ -147,7 +147,7 @@ async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedM
   const writer = writerOf(await readBackupWriters(store, inventory, mirror.signal), plan.timeline);
   if ((writer?.record.headRevision ?? 0) > plan.revision) return true;
   // The source is ahead if it is on a later timeline, or at a later revision of the same one.
-  return live !== undefined && (live.timeline - plan.timeline || live.revision - plan.revision) > 0;
+  return comparePositions(live, plan) > 0;
 }
 
 /** Returns what clients must change to move to the promoted target: endpoints, key prefix, the revision to watch from, and leases. */

@@ -19,7 +19,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { outcomeRows } from '../output/outcome-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { criticalFailure, describeProblems, renderProblems } from '../output/render-problems.ts';
-import { findHostProblems } from '../status/host-problems.ts';
+import { findHostProblems, readDaemonDisk } from '../status/host-problems.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { askReport } from './ask-report.ts';
@@ -97,13 +97,10 @@ async function runChecks(options: CheckOptions, signal: AbortSignal): Promise<Ch
     deletions: options.deletions,
     limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
     askReport: () => askReport({ ...options, stateDir, ownStateDir }),
-    findHostProblems: (facts) =>
-      findHostProblems(facts, {
-        cluster: options.clusterName,
-        stateDir,
-        ownStateDir,
-        isFleet: options.nats !== undefined,
-      }),
+    async findHostProblems(facts) {
+      const disk = options.nats === undefined ? await readDaemonDisk(stateDir, facts.report !== undefined) : undefined;
+      return await findHostProblems(facts, { cluster: options.clusterName, stateDir, ownStateDir, disk });
+    },
     signal,
   });
 }

@@ -31,7 +31,7 @@ test('what one-off backups have set aside is reported, although no daemon has le
   mkdirSync(dir.file('nats', 'jetstream.set-aside-1-backlog'), { recursive: true });
   const problems = await findHostProblems(
     {},
-    { cluster: 'prod', stateDir: dir.path, isFleet: false, ownStateDir: dir.path },
+    { cluster: 'prod', stateDir: dir.path, disk: undefined, ownStateDir: dir.path },
   );
   expect(problems.map(({ id }) => id)).toEqual(['nats-set-aside']);
 });

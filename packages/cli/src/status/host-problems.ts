@@ -6,6 +6,7 @@ import {
   readHostDisk,
   type HealthFacts,
   type HealthProblem,
+  type HostDisk,
   type Lease,
 } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
@@ -16,25 +17,32 @@ import { readConfigDigests } from '../daemon/config-digests.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { RepositoryReading } from './repository-status.ts';
 
-/** Returns a cluster's problems that this host shows. `ownStateDir` comes from the host's settings; `lease` is unset for a past state. */
+/** What a command knows about the host on which it runs. */
+export interface ThisHost {
+  stateDir: string;
+  /** The state directory in this host's settings. */
+  ownStateDir: string;
+  /** The disk that this host's daemon uses. */
+  disk: HostDisk | undefined;
+}
+
+/** Measures the disk of the daemon that runs in a state directory, or has run there. */
+export async function readDaemonDisk(stateDir: string, isRunning: boolean): Promise<HostDisk | undefined> {
+  if (!isRunning && specsOfStateDir(stateDir).length === 0) return undefined;
+  return await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes);
+}
+
+/** Returns a cluster's problems that this host shows. `lease` is unset for a past state. */
 export async function findHostProblems(
-  {
-    report,
-    members,
-    backups,
-    lease,
-  }: Pick<HealthFacts, 'report' | 'members' | 'backups'> & { lease?: Lease | undefined },
-  {
-    cluster,
-    stateDir,
-    ownStateDir,
-    isFleet,
-  }: { cluster: string; stateDir: string; ownStateDir: string; isFleet: boolean },
+  facts: Pick<HealthFacts, 'report' | 'members' | 'backups'> & { lease?: Lease | undefined },
+  { cluster, stateDir, ownStateDir, disk }: ThisHost & { cluster: string },
 ): Promise<HealthProblem[]> {
+  const { report, members, backups, lease } = facts;
   const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
-  const hasDaemon = !isFleet && (report ?? spec) !== undefined;
-  const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
-  const ofDisk = judgeDisk(disk, databaseBytes(members ? describeEtcd(members) : report?.capture?.etcd));
+  const ofDisk = judgeDisk(
+    (report ?? spec) && disk,
+    databaseBytes(members ? describeEtcd(members) : report?.capture?.etcd),
+  );
   // With a report, the daemon is active and reports most problems itself.
   if (report !== undefined) {
     return [...ofDisk, ...(await readStateProblems(stateDir)), ...(await findEditedFile(ownStateDir, cluster))];

@@ -17,12 +17,10 @@ import {
   judgeCluster,
   judgeFleet,
   judgeMemberDisks,
-  readHostDisk,
   withStoredEnd,
   type AbsentServices,
   type HealthFacts,
   type HealthProblem,
-  type HostDisk,
 } from '@etcd-ops/health';
 import { readHostRecovery } from '@etcd-ops/health/recovery';
 import type { ClusterSpec, StatusAnswer } from '@etcd-ops/bus';
@@ -47,7 +45,7 @@ import {
 } from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
-import { findHostProblems, findRemovedCluster } from './host-problems.ts';
+import { findHostProblems, findRemovedCluster, readDaemonDisk, type ThisHost } from './host-problems.ts';
 import { membersFromHere } from './members-from-here.ts';
 import type { ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
@@ -55,21 +53,16 @@ import { withReceipts } from './replica-status.ts';
 import type { StatusOptions } from './status-flags.ts';
 
 /** The sources that `status` could access on this host. */
-interface StatusContext extends FoundRepositories {
+interface StatusContext extends FoundRepositories, ThisHost {
   options: StatusOptions;
   language: Language;
   tell: (note: LocalizedText) => void;
-  stateDir: string;
-  /** The state directory in this host's settings. */
-  ownStateDir: string;
   isFleet: boolean;
   /** Whether the fleet's NATS has lost its data. If so, the fleet's reports cannot be used. */
   isEmpty: boolean;
   hasAnswer: boolean;
   /** The clusters of this host's daemon. */
   specs: readonly ClusterSpec[];
-  /** The disk that this host's daemon uses. */
-  disk: HostDisk | undefined;
   /** The problems of the daemon or fleet as a whole. */
   fleetProblems: readonly HealthProblem[];
 }
@@ -108,8 +101,7 @@ export async function readStatus(
     answerOrError instanceof EtcdOpsError
       ? await findAbsentServices(answerOrError, { isFleet, stateDir, ownStateDir })
       : { state: 'none' };
-  const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
-  const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
+  const disk = isFleet ? undefined : await readDaemonDisk(stateDir, answer !== undefined);
   // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
   const isPast = options.storeAsOf !== undefined && repositories.readings.some(hasBackups);
   const leases = repositories.readings.map(({ lease }) => lease);

@@ -81,6 +81,7 @@ export async function readRepository(
   // Writer records are dated by the store's clock, so a running daemon's record could seem expired on a host whose clock is ahead.
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? findStateDir(options));
   await using opened = new AsyncDisposableStack();
+  const listedMs = Date.now();
   const read = await orError(async () => {
     const location = spec ?? storeSpec(options);
     const store = opened.use(await openGivenStore(location, options));
@@ -107,7 +108,7 @@ export async function readRepository(
     identities: () => identitiesOf({ identityFile: options.identityFile ?? [] }).catch(() => undefined),
   };
   const backups = await orError(
-    async () => await readBackupFacts(store, { inventory, proofs, naming: keyAccess, nowMs: Date.now() }),
+    async () => await readBackupFacts(store, { inventory, proofs, naming: keyAccess, listedMs, nowMs: Date.now() }),
   );
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);

@@ -3,7 +3,6 @@ import {
   judgeCluster,
   readBackupFacts,
   readRemoteFacts,
-  summarizeLease,
   type Health,
   type HealthFacts,
   type LastStored,
@@ -76,6 +75,7 @@ export class StandbyHealth {
 export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
   const signal = responseTimeout(TIMEOUT_MS);
   const cache = listingCacheOf(await writers.openStore(), spec.name);
+  const listedMs = Date.now();
   // A maximum age of 0 refreshes every part of the cached listing.
   const store = await cache.view({ others: 0 }, signal);
   const [inventory, proofs, entries, members] = await Promise.all([
@@ -84,11 +84,10 @@ export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): 
     writers.read({ signal }),
     assess(spec, new QuotaCache()),
   ]);
-  const backups = await readBackupFacts(store, { inventory, proofs, nowMs: Date.now(), signal });
+  const backups = await readBackupFacts(store, { inventory, proofs, listedMs, nowMs: Date.now(), signal });
   // If the backups are damaged or incomplete, expire the cached listing of the store. A repair may put back files at any position in the
   // sequence of backups.
   if (backups.chain?.isSound !== true || backups.later !== undefined) cache.expire();
   const compared = await compareChain(spec, members, backups);
-  const remote = await readRemoteFacts(store, spec.name, entries);
-  return { backups, members, compared, ...remote, lease: summarizeLease(entries, writers.clockAheadMs) };
+  return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries, writers.clockAheadMs)) };
 }

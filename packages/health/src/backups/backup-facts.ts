@@ -1,6 +1,8 @@
 import { hostname } from 'node:os';
 import type { FoundDamage } from '@etcd-ops/bus';
 import {
+  comparePositions,
+  type HistoryPosition,
   canOpenNewest,
   capturedLater,
   describeLater,
@@ -42,6 +44,8 @@ import { findDifferingStandbys } from './shared-settings.ts';
 
 /** The facts about the health of the backups that can be read from the repository. Times in milliseconds are 0 if unknown. */
 export interface BackupFacts {
+  /** When the listing of the store began. Nothing is known about later uploads. */
+  listedMs?: number | undefined;
   /** The newest full snapshot. `timeMs` is when the cluster was in that state. */
   newestFull?: { key: string; revision: number; bytes: number; timeMs: number; clusterId: string } | undefined;
   /** The newest restorable revision, and when it was captured. */
@@ -89,7 +93,7 @@ export interface BackupFacts {
   differingHost?: string | undefined;
 }
 
-export interface BackupFactsOptions {
+export interface BackupFactsOptions extends Pick<BackupFacts, 'listedMs'> {
   inventory: Inventory;
   proofs: Proofs;
   /** Set to try the decryption of the newest backup. */
@@ -108,7 +112,7 @@ export interface BackupFactsOptions {
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readBackupFacts(store: ObjectStore, options: BackupFactsOptions): Promise<BackupFacts> {
-  const { inventory, proofs, decryption, naming, writer, nowMs, signal } = options;
+  const { inventory, proofs, decryption, naming, writer, listedMs, nowMs, signal } = options;
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newest = timeline && newestSeen([timeline], nowMs);
   // `dated` is the timeline without the files that are dated in the future.
@@ -126,6 +130,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     readClockSkew(store, inventory, signal),
   ]);
   const facts: BackupFacts = {
+    listedMs,
     chain,
     lastStored: findLastStored(inventory, proofs, nowMs),
     record: clusterRecord === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : clusterRecord,
@@ -202,17 +207,9 @@ async function readRecordedRecipients(record: FoundRecord): Promise<readonly str
  * newest backup file was deleted, which a listing of the store alone cannot show.
  * @param stored The last uploaded revision. The services MUST have reported it before the store was listed.
  */
-export function withStoredEnd(
-  facts: BackupFacts,
-  stored: { timeline: number; revision: number } | undefined,
-): BackupFacts {
-  const { chain, later } = facts;
-  if (stored === undefined || chain === undefined || later !== undefined) return facts;
-  // The timelines are compared first, and the revisions only within the same timeline.
-  const endsEarlier = (stored.timeline - chain.timeline || stored.revision - chain.revision) > 0;
-  return endsEarlier
-    ? { ...facts, later: `revision ${stored.revision} of timeline ${stored.timeline} is missing from the store` }
-    : facts;
+export function withStoredEnd(facts: BackupFacts, stored: HistoryPosition | undefined): BackupFacts {
+  if (stored === undefined || facts.later !== undefined || !(comparePositions(stored, facts.chain) > 0)) return facts;
+  return { ...facts, later: `revision ${stored.revision} of timeline ${stored.timeline} is missing from the store` };
 }
 
 function lastDecryptions({ chains, provenChains }: Proofs): { decryptedMs: number; refusedMs: number } {

@@ -1,5 +1,12 @@
 import type { FoundDamage } from '@etcd-ops/bus';
-import { parseObjectKey, restorableRanges, without, type Inventory, type RestorableRange } from '@etcd-ops/core';
+import {
+  comparePositions,
+  parseObjectKey,
+  restorableRanges,
+  without,
+  type Inventory,
+  type RestorableRange,
+} from '@etcd-ops/core';
 
 /** Determines what can still be restored without the objects that `verify` or another job has found damaged. */
 export function assessDamage(inventory: Inventory, keys: readonly string[]): FoundDamage | undefined {
@@ -9,9 +16,7 @@ export function assessDamage(inventory: Inventory, keys: readonly string[]): Fou
     ...timeline.deltas.map((delta) => ({ ...delta, revision: delta.last, timeMs: 0 })),
     ...timeline.fulls.map((full) => ({ ...full, timeMs: full.createdAtMs })),
   ]);
-  const ordered = objects.toSorted(
-    (one, other) => one.timeline - other.timeline || one.revision - other.revision || one.timeMs - other.timeMs,
-  );
+  const ordered = objects.toSorted((one, other) => comparePositions(one, other) || one.timeMs - other.timeMs);
   // The newest damaged object stands for all of them.
   const index = ordered.findLastIndex((object) => keys.includes(object.key));
   const key = ordered[index]?.key ?? keys[0];

@@ -18,8 +18,10 @@ export async function readRemoteFacts(
   store: ObjectStore,
   cluster: string,
   writers: readonly WriterEntry[],
+  clockAheadMs = 0,
 ): Promise<Pick<HealthFacts, 'lease' | 'found' | 'alertedOutage'>> {
-  const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
+  const storeMs = Date.now() - clockAheadMs;
+  const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, storeMs));
   const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
   const outage = firing.find((alert) => OUTAGE_IDS.includes(alert.id) && !isEtcdBack(alert, writers));
   // An alert that advises `--resume` is about an unfinished recovery.
@@ -31,7 +33,7 @@ export async function readRemoteFacts(
   };
   const since = writer && firing.find(({ id }) => id === 'alerts-undelivered')?.beganAt;
   return {
-    lease: summarizeLease(writers),
+    lease: summarizeLease(writers, clockAheadMs),
     alertedOutage,
     found: since === undefined ? [] : [{ id: 'alerts-undelivered', since, facts: {} }],
   };

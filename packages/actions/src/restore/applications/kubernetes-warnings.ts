@@ -1,4 +1,4 @@
-import { isEtcdOpsError, keyText, planRestore, Warning } from '@etcd-ops/core';
+import { comparePositions, isEtcdOpsError, keyText, planRestore, Warning } from '@etcd-ops/core';
 import { type KubernetesState, stateInDatabase, stateInPlan } from '@etcd-ops/undo/deletions';
 import type { PlannedRestore } from '../plan-restore.ts';
 import { isNewestState } from '../newest-state.ts';
@@ -125,7 +125,7 @@ function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefine
   const full = captured?.timelines
     .flatMap(({ fulls }) => fulls)
     // Keep the full snapshots up to the restored point in time.
-    .filter(({ timeline, revision }) => (timeline - plan.timeline || revision - plan.revision) <= 0)
+    .filter((one) => comparePositions(one, plan) <= 0)
     .findLast(({ hostFiles = [] }) => hostFiles.length > 0);
   if (full === undefined) return undefined;
   const moment = [

@@ -9,6 +9,7 @@ import { clockOf } from './kept-chains.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls } from './wanted-fulls.ts';
 import { windowNeeds } from './window.ts';
+import { comparePositions } from '../../repository/history-position.ts';
 
 /**
  * Returns the restorable range to record after garbage collection (`PromiseRecord`). A revision in this range that cannot be restored is a
@@ -80,5 +81,5 @@ function countedFulls({ timelines, promise }: Inventory, lost: readonly Span[]):
   const missing = (promise?.record?.fulls ?? []).filter(({ timeline, revision }) =>
     lost.some((span) => span.timeline === timeline && span.from <= revision && revision <= span.to),
   );
-  return [...present, ...missing].sort((one, other) => one.timeline - other.timeline || one.revision - other.revision);
+  return [...present, ...missing].sort(comparePositions);
 }

@@ -9,6 +9,7 @@ import type { ObjectStore, StoreVersions } from '../../storage/common/object-sto
 import { currentVersion, versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 import type { ForeignChanges } from './find-foreign-changes.ts';
 import { readVersionsView } from './read-versions-view.ts';
+import { comparePositions, type HistoryPosition } from '../../repository/history-position.ts';
 
 /**
  * The maximum number of pages of object versions to list. Three ranges of keys are searched: deltas, full snapshots, and newer timelines.
@@ -19,11 +20,6 @@ const PAGES_MAX = 4;
 const LISTING_MS_MAX = 30_000;
 /** A character that sorts after every character that occurs in object keys. */
 const LAST_CHAR = '~';
-
-interface HistoryPosition {
-  timeline: number;
-  revision: number;
-}
 
 export type HiddenNewer =
   | { kind: 'none' }
@@ -72,7 +68,7 @@ export async function findHiddenNewer(
   const keys = view.kind === 'read' ? view.changes.map(({ key }) => key) : deletedKeys;
   const furthest = keys
     .flatMap((key) => positionBeyond(key, search) ?? [])
-    .toSorted(byPosition)
+    .toSorted(comparePositions)
     .at(-1);
   if (furthest === undefined) return { kind: 'none' };
   const { timeline, revision } = furthest;
@@ -162,9 +158,5 @@ function positionBeyond(key: string, { plan, only }: Search): (HistoryPosition &
     parsed.kind === 'delta'
       ? { timeline, revision: parsed.last, timeMs: parsed.lastObservedMs }
       : { timeline, revision: parsed.revision, timeMs: parsed.createdAtMs };
-  return byPosition(position, plan) > 0 && (!only || timeline === plan.timeline) ? position : undefined;
-}
-
-function byPosition(left: HistoryPosition, right: HistoryPosition): number {
-  return left.timeline - right.timeline || left.revision - right.revision;
+  return comparePositions(position, plan) > 0 && (!only || timeline === plan.timeline) ? position : undefined;
 }

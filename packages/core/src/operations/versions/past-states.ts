@@ -1,6 +1,7 @@
 import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { manifestKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
+import { comparePositions } from '../../repository/history-position.ts';
 
 /** A past state of a versioned bucket, with the newest revision that was restorable then according to the object names. */
 export interface PastState {
@@ -48,7 +49,7 @@ export function newestStateBefore(
 
 function reachesFurther({ head }: PastState, { head: other }: PastState): boolean {
   if (head === undefined || other === undefined) return head !== undefined;
-  return (head.timeline - other.timeline || head.revision - other.revision) > 0;
+  return comparePositions(head, other) > 0;
 }
 
 function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastState {
