@@ -71,6 +71,7 @@ export {
 export { forgetRemovedCluster } from './forget-cluster.ts';
 export { readDelivery, recordDelivery } from './delivery.ts';
 export { askFleetPage } from './services/ask-fleet-page.ts';
+export { seenShape } from './messages/console-action.ts';
 export { readActions } from './read-actions.ts';
 export { connectToDaemon } from './private-server/connect-to-daemon.ts';
 export { recordAction } from './record-action.ts';

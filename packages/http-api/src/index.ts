@@ -59,6 +59,7 @@ export {
   keptTextPathSchema,
   keptTextSchema,
   type AuditPage,
+  type AuditQuery,
   type FleetTasks,
 } from './records.ts';
 export {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { seenShape } from '@etcd-ops/bus';
 import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { taskSchema } from './fleet-cluster.ts';
 
@@ -16,7 +17,18 @@ export type FleetTasks = z.infer<typeof fleetTasksSchema>;
 
 export const auditQuerySchema = z.object({
   before: z.coerce.number().int().min(1).exactOptional().describe('The `next` value of the previous page'),
+  user: z.string().min(1).max(200).exactOptional().describe('Only the entries of this user'),
+  cluster: z.string().min(1).max(200).exactOptional().describe('Only the entries about this cluster'),
+  key: z
+    .string()
+    .min(1)
+    .max(500)
+    .exactOptional()
+    .describe(
+      'Only the entries that name a key with this text, or that may cover this key without listing it, such as a snapshot file',
+    ),
 });
+export type AuditQuery = z.infer<typeof auditQuerySchema>;
 
 /** One page of the console's audit log. */
 export const auditPageSchema = z.object({
@@ -33,6 +45,7 @@ export const auditPageSchema = z.object({
           .record(z.string(), z.unknown())
           .exactOptional()
           .describe('Details such as key names and counts, but never values'),
+        ...seenShape,
         outcome: z.string().describe('`ok`, or an error code'),
         address: z.string(),
       }),

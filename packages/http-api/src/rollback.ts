@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { rollbackOptionsShape, rollbackRequestSchema } from '@etcd-ops/bus';
-import { planRequestSchema, undeleteSummarySchema } from '@etcd-ops/actions/browse/schemas';
+import { keySchema, planRequestSchema, undeleteSummarySchema } from '@etcd-ops/actions/browse/schemas';
 import { undeleteBodySchema } from './undelete.ts';
 
 const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
@@ -43,6 +43,7 @@ export const rollbackSummarySchema = z.object({
   changes: z
     .array(
       z.object({
+        key: keySchema,
         name: z.string(),
         action: z.enum(['create', 'revert', 'delete']),
         diff: z
@@ -51,6 +52,7 @@ export const rollbackSummarySchema = z.object({
           .describe(
             'A diff, with - for the current value and + for the value after the rollback. The diff is included only if the user has permission to read values',
           ),
+        diffRevisions: z.array(z.int()).exactOptional().describe('The mod revisions of the two values in `diff`'),
       }),
     )
     .describe('A sample of the planned changes. It has the first few keys for each action (create, revert and delete)'),

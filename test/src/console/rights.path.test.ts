@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Grant } from '@etcd-ops/gateway';
-import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { beforeSuite } from '../fixture/index.ts';
 import { CLUSTER } from '../restore/recorded-history.ts';
-import { READ_ONLY, startTwoConsoles, WAYS, type TwoConsoles, type Way } from './two-consoles.ts';
+import { HIDDEN, READ_ONLY, startTwoConsoles, WAYS, type TwoConsoles, type Way } from './two-consoles.ts';
 
 const MARKS = { plain: 'MarkedPlain0', secret: 'MarkedSecret' };
 type Mark = keyof typeof MARKS;
@@ -18,24 +18,28 @@ const USERS: Readonly<Record<string, [grants: Grant[], mayRead: Mark[]]>> = {
   reader: [[{ role: 'reader', secrets: false }], PLAIN],
   operator: [[{ role: 'operator' }, ELSEWHERE], PLAIN],
   keeper: [[{ role: 'operator', secrets: true, clusters: { team: 'shop' } }], BOTH],
+  tenant: [[{ role: 'admin', clusters: { team: 'shop' } }], BOTH],
   admin: [[{ role: 'admin' }], BOTH],
 };
 
 const object = (kind: string, text: string): string =>
   JSON.stringify({ apiVersion: 'v1', kind, metadata: { name: 'db', namespace: 'shop', uid: kind }, data: { text } });
 const secret = (age: string): string => object('Secret', `${MARKS.secret}${age}`);
-/** The values at two points in time. A Secret is recognised by its key or its value, and a key may have contained a Secret earlier. */
+/**
+ * The values at two points in time. Each mark ends with the value's age and the index of its key. A Secret is recognised by its key or its
+ * value, and a key may have contained a Secret earlier.
+ */
 const VALUES: Readonly<Record<string, [string, string]>> = {
   '/registry/configmaps/shop/db': [
     object('ConfigMap', `${MARKS.plain}old0`),
     object('ConfigMap', `${MARKS.plain}new0`),
   ],
-  '/registry/secrets/shop/db': [secret('old0'), secret('new0')],
-  'app/plain': [`${MARKS.plain} old`, `${MARKS.plain} new`],
-  'app/secrets/token': [`${MARKS.secret} old`, `${MARKS.secret} new`],
-  'copy/always': [secret('old0'), secret('new0')],
-  'copy/before': [secret('old0'), 'other'],
-  'copy/later': ['other', secret('new0')],
+  '/registry/secrets/shop/db': [secret('old1'), secret('new1')],
+  'app/plain': [`${MARKS.plain}old2`, `${MARKS.plain}new2`],
+  'app/secrets/token': [`${MARKS.secret}old3`, `${MARKS.secret}new3`],
+  'copy/always': [secret('old4'), secret('new4')],
+  'copy/before': [secret('old5'), 'other'],
+  'copy/later': ['other', secret('new6')],
 };
 const KEYS = Object.keys(VALUES);
 const [FIRST, SECOND] = [2, 3];
@@ -48,10 +52,7 @@ const SEARCHES = Object.values(MARKS).map((text) => ({ text, secrets: true }));
 const SELECTIONS = [{ prefix: 'app/' }, { prefix: 'copy/' }, { namespace: 'shop' }].map((select) => ({ select }));
 const UNSEALED = [{ ...SELECTIONS[0], plan: 'unsealed'.repeat(8) }];
 
-/**
- * What each route below a cluster shows to an admin, and its requests. `every-route.test.ts` of the gateway has the other routes, and those
- * of a fleet, which read no keys.
- */
+/** What each route below a cluster shows to an admin, and its requests. */
 const ROUTES: Readonly<Record<string, [shows: Mark[], inputs?: Input[]]>> = {
   'GET /timeline': [NONE],
   'GET /verdict': [NONE],
@@ -91,9 +92,35 @@ const ROUTES: Readonly<Record<string, [shows: Mark[], inputs?: Input[]]>> = {
   'POST /live/writes': [BOTH, ['app/plain', 'app/secrets/token', 'copy/later'].map((key) => ({ key }))],
   'POST /live/prefix-deletions': [BOTH, ['app/p', 'app/', 'copy/'].map((prefix) => ({ prefix, revision: 1e6 }))],
 };
+const MEMBERS = [{ name: 'm1', peerUrl: 'http://127.0.0.1:1', dataDir: '/nowhere/m1' }];
+/** The remaining routes, with the request for each. They are those of a fleet and those outside a cluster, and read no keys. */
+const OTHER_ROUTES: Readonly<Record<string, Input>> = {
+  'GET /openapi.json': {},
+  'GET /session': {},
+  'POST /session': { user: 'tenant', password: 'password' },
+  'DELETE /session': {},
+  'GET /clusters': {},
+  'GET /fleet': {},
+  'GET /tasks': {},
+  'GET /audit': {},
+  'GET /searches/:id': {},
+  'POST /searches/:id': { text: 'mine' },
+  'GET /clusters/:cluster/state': {},
+  'GET /clusters/:cluster/settings': {},
+  'POST /clusters/:cluster/tasks': { kind: 'full' },
+  'GET /clusters/:cluster/tasks/:task': {},
+  'POST /clusters/:cluster/restore-plan': { isWatched: false, members: MEMBERS },
+  'POST /clusters/:cluster/restores': { isWatched: false, members: MEMBERS },
+  // These requests are refused, because they would wait for services that this fleet does not have.
+  'POST /clusters/:cluster/backups': {},
+  'POST /clusters/:cluster/pins': {},
+  'DELETE /clusters/:cluster/pins/:pin': {},
+  'POST /clusters/:cluster/host-restore-plan': {},
+  'POST /clusters/:cluster/host-restores': {},
+};
 /** The gateway itself decides who is admitted, so three users show what the way through restorers adds. */
 const USERS_BY_WAY: Readonly<Record<Way, string[]>> = {
-  directly: Object.keys(USERS),
+  directly: Object.keys(USERS).filter((user) => user !== 'tenant'),
   'through restorers': ['viewer', 'operator', 'admin'],
 };
 /** Restorers write snapshot files into their own directories, and are not asked again for what has no values. */
@@ -102,9 +129,12 @@ const CASES = WAYS.flatMap((way) =>
   (way === 'directly' ? Object.keys(ROUTES) : OF_RESTORERS).map((route) => ({ way, route })),
 );
 const isPlan = ({ route }: { route: string }): boolean => /\/(?:rollback-)?plan$/.test(route);
-const BELOW_CLUSTER = '/api/v1/clusters/:cluster';
+const API = '/api/v1';
+const BELOW_CLUSTER = `${API}/clusters/:cluster`;
 
-describe('a marked value reaches only those who may read it', skipFor(missingServers()), () => {
+type AskOptions = Partial<{ way: Way; cluster: string; moment: number; base: string; task: string }>;
+
+describe('a marked value and a hidden cluster reach only those who may see them', skipFor(missingServers()), () => {
   let consoles: TwoConsoles;
   const valuesAt = (age: 0 | 1): [string, string][] => KEYS.map((key) => [key, VALUES[key]![age]]);
 
@@ -118,7 +148,7 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     user: string,
     route: string,
     given: Input,
-    { way = 'directly', cluster = CLUSTER, moment = FIRST }: { way?: Way; cluster?: string; moment?: number } = {},
+    { way = 'directly', cluster = CLUSTER, moment = FIRST, base = BELOW_CLUSTER, task = 'none' }: AskOptions = {},
   ): Promise<{ status: number; text: string }> {
     const { gateway, cookies } = consoles[way];
     const [method, path] = route.split(' ') as ['GET' | 'POST', string];
@@ -127,7 +157,11 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     const input = path === '/live/writes' ? { changes: [{ ...given, expect: revision }] } : given;
     const answer = await gateway.app.inject({
       method,
-      url: `${BELOW_CLUSTER}${path}`.replace(':cluster', cluster).replace(':moment', `${moment}@1`),
+      url: `${base}${path}`
+        .replace(':cluster', cluster)
+        .replace(':moment', `${moment}@1`)
+        .replace(':task', task)
+        .replace(':id', 'a'.repeat(16)),
       headers: { cookie: cookies.get(user)!, 'sec-fetch-site': 'same-origin', 'last-event-id': '1' },
       payloadAsStream: true,
       ...(method === 'GET' ? { query: input as Record<string, string> } : { payload: input }),
@@ -137,18 +171,40 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
       text += String(chunk);
       if (path === '/live/watch' && text.includes(`"revision":${SECOND},"key":"${KEYS.at(-1)}"`)) break;
     }
+    answer.raw.res.destroy();
     // A search that finds a key has confirmed a part of its value.
     if (path.endsWith('/value-keys') && text.includes('"keys":["')) text += String(given['text']);
     return { status: answer.statusCode, text };
   }
 
-  test('every route has its row', () => {
-    const routes = consoles.directly.gateway.rights.filter(
-      ({ method, url }) => method !== 'HEAD' && url.startsWith(BELOW_CLUSTER),
-    );
-    const names = routes.map(({ method, url }) => `${method} ${url.slice(BELOW_CLUSTER.length).replace(/\/$/, '')}`);
-    expect(new Set(names)).toEqual(new Set(Object.keys(ROUTES)));
+  test.for(WAYS)('every route has its row, and declares values if it shows any: %s', (way) => {
+    const routes = consoles[way].gateway.rights.filter(({ method }) => method !== 'HEAD');
+    const rows = routes.map(({ method, url, values }) => {
+      const nameBelow = (base: string): string => `${method} ${url.slice(base.length).replace(/\/$/, '')}`;
+      const shows = ROUTES[nameBelow(BELOW_CLUSTER)]?.[0] ?? (nameBelow(API) in OTHER_ROUTES ? NONE : undefined);
+      expect(shows, `${method} ${url}`).toBeDefined();
+      expect(values === 'none', `${method} ${url}`).toBe(shows === NONE);
+      return url.startsWith(BELOW_CLUSTER) ? nameBelow(BELOW_CLUSTER) : nameBelow(API);
+    });
+    expect(rows).toEqual(expect.arrayContaining(Object.keys(ROUTES)));
   });
+
+  /** Expects an audit entry with the key and the revision of each value in a response. */
+  async function expectAudited(user: string, text: string, { way, route }: { way: Way; route: string }): Promise<void> {
+    const action = route.replace(' ', ` ${BELOW_CLUSTER}`);
+    const tags = formsOf(text).flatMap((form) => [...form.matchAll(/Marked(?:Plain0|Secret)(old|new)(\d)/g)]);
+    await eventually(() => {
+      const lines = consoles[way].audit.filter((line) => line.user === user && line.action === action);
+      expect(marksIn(JSON.stringify(lines))).toEqual([]);
+      if (lines.some(({ sawAll }) => sawAll)) return;
+      const seen = lines.flatMap((line) => line.seen ?? []);
+      // The new value is written again for each route that deletes it.
+      const ages = seen.flatMap(({ key, revisions }) =>
+        revisions.map((one) => `${key} ${one === FIRST ? 'old' : 'new'}`),
+      );
+      for (const [, age, index] of tags) expect(ages, `${user} ${route}`).toContain(`${KEYS[Number(index)]} ${age}`);
+    });
+  }
 
   /** Returns the marks in one answer, which the user must be allowed to read. */
   async function marksFor(user: string, input: Input, { way, route }: { way: Way; route: string }): Promise<Mark[]> {
@@ -159,6 +215,7 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     expect(allowed, what).toEqual(expect.arrayContaining(marks));
     if (user === 'stranger') expect(status, what).toBe(403);
     if (user === 'admin') expect(status, what).toBe(UNSEALED.some((one) => one === input) ? 409 : 200);
+    await expectAudited(user, text, { way, route });
     return marks;
   }
 
@@ -219,6 +276,31 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     expect(marksIn(await trailOf('admin'))).toEqual([]);
     expect(await trailOf('viewer')).not.toContain('app/put');
   });
+
+  test('no route of a fleet names a cluster that the user may not see', async () => {
+    const way = 'through restorers';
+    const started = await ask('admin', 'POST /tasks', { kind: 'full' }, { way, cluster: HIDDEN });
+    const options = { way, task: (JSON.parse(started.text) as { id: string }).id } as const;
+    const { 'DELETE /session': signOut, ...others } = OTHER_ROUTES;
+    const namingFor = async (user: string, routes: [string, Input][], base: string): Promise<string[]> => {
+      const answers = await Promise.all(routes.map(([route, input]) => ask(user, route, input, { ...options, base })));
+      for (const { status, text } of answers) {
+        expect(status, text).not.toBeOneOf([401, 403]);
+        expect(text).not.toContain('"code":"FAULT"');
+      }
+      if (base === API) expect(marksIn(JSON.stringify(answers))).toEqual([]);
+      return routes.filter((_, index) => answers[index]!.text.includes(HIDDEN)).map(([route]) => route);
+    };
+    for (const [route, [, inputs]] of Object.entries(ROUTES)) {
+      expect(await namingFor('tenant', [[route, inputs?.[0] ?? {}]], BELOW_CLUSTER)).toEqual([]);
+    }
+    expect(await namingFor('tenant', Object.entries(others), API)).toEqual([]);
+    expect((await ask('tenant', 'GET /state', {}, options)).text).toContain('The clusters file was not applied');
+    expect(await namingFor('admin', Object.entries(others), API)).toEqual(
+      expect.arrayContaining(['GET /clusters', 'GET /fleet', 'GET /audit', 'GET /clusters/:cluster/state']),
+    );
+    expect(await namingFor('tenant', [['DELETE /session', signOut!]], API)).toEqual([]);
+  });
 });
 
 async function inTurnOrAtOnce<Item, Result>(
@@ -232,10 +314,13 @@ async function inTurnOrAtOnce<Item, Result>(
   return results;
 }
 
+/** Returns a text, and what its words mean as hexadecimal digits or base64. */
+function formsOf(text: string): string[] {
+  const words = text.match(/[\w+/]{16,}/g) ?? [];
+  return [text, ...words.flatMap((word) => [String(Buffer.from(word, 'hex')), String(Buffer.from(word, 'base64'))])];
+}
+
 function marksIn(text: string): Mark[] {
-  const decoded = (text.match(/[\w+/]{16,}/g) ?? []).flatMap((word) => [
-    Buffer.from(word, 'hex'),
-    Buffer.from(word, 'base64'),
-  ]);
-  return BOTH.filter((mark) => [text, ...decoded].some((form) => form.includes(MARKS[mark])));
+  const forms = formsOf(text);
+  return BOTH.filter((mark) => forms.some((form) => form.includes(MARKS[mark])));
 }

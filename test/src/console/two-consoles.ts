@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { LiveCluster } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
+import { clusterKey, clusterSpecs, ensureConsoleTopology, recordAction, recordApply } from '@etcd-ops/bus';
 import { openMoment, readInventory } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import {
@@ -12,6 +13,7 @@ import {
   LocalReads,
   RemoteReads,
   RepositorySource,
+  type AuditLine,
   type Gateway,
   type GatewayOptions,
   type Grant,
@@ -27,8 +29,13 @@ export const WAYS = ['directly', 'through restorers'] as const;
 export type Way = (typeof WAYS)[number];
 /** The same etcd, for which the direct console has no credential that writes. */
 export const READ_ONLY = 'read-only';
+/** A second cluster of the fleet, with other labels. The last `apply` has failed because of it. */
+export const HIDDEN = 'hidden-payments';
 
-export type TwoConsoles = { keys: Keys } & Record<Way, { gateway: Gateway; cookies: ReadonlyMap<string, string> }>;
+export type TwoConsoles = { keys: Keys } & Record<
+  Way,
+  { gateway: Gateway; cookies: ReadonlyMap<string, string>; audit: AuditLine[] }
+>;
 type Reach = Pick<GatewayOptions, 'reads' | 'live' | 'fleet'>;
 
 /**
@@ -52,12 +59,15 @@ export async function startTwoConsoles(
   for (const { name, grants } of users) {
     await known.save(name, { password, passwordChangedAt: '2026-01-01T00:00:00Z', grants });
   }
+  await addHiddenCluster(fleet);
   const open = async (reach: Reach) => {
+    const audit: AuditLine[] = [];
     const gateway = owned.use(
       await createGateway({
         ...reach,
         version: '0.0.0',
-        signIn: { config: accessConfigSchema.parse({}), users: known, labelsOf: () => ({ env: 'prod', team: 'shop' }) },
+        signIn: { config: accessConfigSchema.parse({}), users: known, labelsOf },
+        audit: (line) => audit.push(line),
         describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
         onFault: console.error,
       }),
@@ -68,13 +78,26 @@ export async function startTwoConsoles(
       const { headers } = await gateway.app.inject({ method: 'POST', url: '/api/v1/session', payload });
       cookies.set(user, String(headers['set-cookie']).split(';')[0]!);
     }
-    return { gateway, cookies };
+    return { gateway, cookies, audit };
   };
   return {
     keys,
     directly: await open(await reachDirectly(fleet, owned)),
     'through restorers': await open(await reachThroughRestorer(fleet, owned)),
   };
+}
+
+function labelsOf(cluster: string): Record<string, string> {
+  return [CLUSTER, READ_ONLY].includes(cluster) ? { env: 'prod', team: 'shop' } : {};
+}
+
+async function addHiddenCluster({ bus, spec }: ServiceFixture): Promise<void> {
+  await clusterSpecs(bus).put(clusterKey(HIDDEN), { ...spec, name: HIDDEN });
+  const message = `${HIDDEN} has no store`;
+  await recordApply(bus, { file: `${HIDDEN}.yaml`, message: { en: message, zh: message } });
+  await ensureConsoleTopology(bus);
+  const time = new Date().toISOString();
+  await recordAction(bus, { version: 1, time, cluster: HIDDEN, action: 'GET /', outcome: 'ok', address: '::1' });
 }
 
 async function reachDirectly({ store, dir, spec }: ServiceFixture, owned: AsyncDisposableStack): Promise<Reach> {

@@ -439,7 +439,12 @@ describe('undelete through the command, NATS and HTTP', skipFor(reason), () => {
       );
       expect(JSON.parse(remote!)).toEqual(JSON.parse(local!));
       expect((JSON.parse(local!) as RollbackResult).changes).toEqual([
-        { key: '/tenant/a', action: 'revert', diff: ['  {', '-   "size": 2', '+   "size": 1', '  }'] },
+        {
+          key: '/tenant/a',
+          action: 'revert',
+          diff: ['  {', '-   "size": 2', '+   "size": 1', '  }'],
+          diffRevisions: [expect.any(Number), expect.any(Number)],
+        },
         { key: '/tenant/gone', action: 'create' },
         { key: '/tenant/new', action: 'delete' },
         { key: '/tenant/secrets/db', action: 'revert' },

@@ -155,6 +155,8 @@ async function describeChanges(
   const undescribed = new Map(removals.map((one) => [one.key, one]));
   const changes: RollbackChange[] = [];
   let diffCount = 0;
+  const savedRevision = async (key: Buffer): Promise<number> =>
+    (await saved.moment.get(key))?.modRevision ?? saved.moment.facts.revision;
   for (const step of steps) {
     const { key, action, isOrphaned, lease, today } = step;
     if (action === 'delete') {
@@ -169,7 +171,7 @@ async function describeChanges(
       ...(isOrphaned ? { orphaned: true } : {}),
       ...(lease === 0n && (today?.lease ?? 0n) === 0n ? {} : { leased: true }),
       ...(guessedLeases.has(lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
-      ...(diff === undefined ? {} : { diff }),
+      ...(diff === undefined ? {} : { diff, diffRevisions: [await savedRevision(key), today!.modRevision] }),
     });
   }
   return changes.concat([...undescribed.values()].map(describeRemoval));

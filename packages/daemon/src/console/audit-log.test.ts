@@ -6,10 +6,10 @@ import { auditLog } from './audit-log.ts';
 
 const action = 'GET /api/v1/clusters/:cluster/history';
 
-/** Stores lines in an array, each as one of its fields. */
-function auditInto(stored: unknown[], field: 'outcome' | 'about'): Audit {
+/** Stores the outcomes of lines in an array. */
+function auditInto(stored: unknown[]): Audit {
   const publish = async (_subject: string, line: string): Promise<void> =>
-    void stored.push((JSON.parse(line) as Record<string, unknown>)[field]);
+    void stored.push((JSON.parse(line) as Record<string, unknown>)['outcome']);
   return auditLog({
     hasUsers: true,
     logger: testLogger('ui'),
@@ -19,19 +19,10 @@ function auditInto(stored: unknown[], field: 'outcome' | 'about'): Audit {
 
 test('stores what users do and wrong passwords, but no other refusals of anonymous callers', () => {
   const stored: unknown[] = [];
-  const audit = auditInto(stored, 'outcome');
-  audit({ action, user: 'ada', outcome: 'ok', address: '10.0.0.1' });
+  const audit = auditInto(stored);
+  audit({ action, user: 'ada', outcome: 'ok', address: '10.0.0.1' }, { isRead: true });
   for (const outcome of ['SIGN_IN_NEEDED', 'SIGN_IN_REFUSED', 'TOO_MANY_SIGN_INS']) {
-    audit({ action, outcome, address: '10.0.0.2' });
+    audit({ action, outcome, address: '10.0.0.2' }, { isRead: true });
   }
   expect(stored).toEqual(['ok', 'SIGN_IN_REFUSED']);
-});
-
-test.each([action, 'POST /api/v1/clusters/:cluster/live/value-keys'])('records a repeated %s once', (read) => {
-  const stored: unknown[] = [];
-  const audit = auditInto(stored, 'about');
-  for (const key of ['a', 'a', 'b', 'a']) {
-    audit({ action: read, user: 'ada', about: { key }, outcome: 'ok', address: '10.0.0.1' });
-  }
-  expect(stored).toEqual([{ key: 'a' }, { key: 'b' }]);
 });

@@ -11,32 +11,14 @@ export interface AuditLogOptions {
   logger?: Logger;
 }
 
-/** Repeats of the same read are recorded only once within this time, because a page reloads its value every few seconds. */
-const REPEATED_MS = 600_000;
-const REMEMBERED_READS_MAX = 1_000;
-/** Matches read-only actions, including the search in values (`/value-keys`), which uses POST only to keep its text out of URLs. */
-const READS = /^GET |\/value-keys$/;
-
 /**
  * Logs the actions in the console to standard error. If the console has no sign-in, reads are not logged, because the only user is the one
  * who started the command in this terminal.
  */
 export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
   const log = logger ?? createLogger({ level: 'info', name: 'ui', pretty: process.stderr.isTTY });
-  const lastLoggedMs = new Map<string, number>();
-  // This also remembers a read that is not a repeat.
-  const isRepeated = (line: AuditLine): boolean => {
-    if (line.outcome !== 'ok' || !READS.test(line.action)) return false;
-    const read = JSON.stringify(line);
-    const nowMs = performance.now();
-    if (nowMs - (lastLoggedMs.get(read) ?? -Infinity) < REPEATED_MS) return true;
-    if (lastLoggedMs.size === REMEMBERED_READS_MAX) lastLoggedMs.clear();
-    lastLoggedMs.set(read, nowMs);
-    return false;
-  };
-  return (line) => {
-    if (isRepeated(line)) return;
-    if (hasUsers || !READS.test(line.action)) log.info('console-action', line);
+  return (line, { isRead }) => {
+    if (hasUsers || !isRead) log.info('console-action', line);
     if (!hasUsers || bus === undefined || !isStored(line)) return;
     const time = new Date().toISOString();
     recordAction(bus, { version: 1, time, ...line }).catch((error: unknown) =>

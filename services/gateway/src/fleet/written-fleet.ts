@@ -16,8 +16,8 @@ interface CacheEntry {
 }
 
 export interface FleetResponseOptions {
-  /** Returns whether the user may see a cluster. */
-  maySee: (name: string) => boolean;
+  /** Returns the part of the reports that the user may see. */
+  narrow: (reports: FleetReports) => FleetReports;
   /** If true, the body is compressed with gzip. */
   isCompressed: boolean;
 }
@@ -31,17 +31,20 @@ export class FleetResponseCache {
 
   async of(reports: FleetReports, wording: Wording, options: FleetResponseOptions): Promise<Buffer> {
     const { language } = wording;
-    const { maySee, isCompressed } = options;
+    const { narrow, isCompressed } = options;
     const entry: CacheEntry = this.#entries.get(reports) ?? { written: new Map(), bodies: new Map() };
     this.#entries.set(reports, entry);
     const serializing = entry.written.get(language) ?? describeClusters(reports, wording).then(serialize);
     entry.written.set(language, serializing);
     const written = await serializing;
-    const visible = written.map(({ name }) => maySee(name));
-    const key = `${language} ${isCompressed} ${visible.map(Number).join('')}`;
+    const narrowed = narrow(reports);
+    const names = new Set(narrowed.clusters.map(({ cluster }) => cluster));
+    const visible = written.map(({ name }) => names.has(name));
+    // Users who see the same clusters may still differ in what they see of the last `apply`.
+    const key = JSON.stringify([language, isCompressed, visible.map(Number).join(''), narrowed.lastApply]);
     const shown = written.filter((_, index) => visible[index]);
     // The verdict leaves out the clusters that the user may not see.
-    const body = entry.bodies.get(key) ?? bodyOf(describeInstallation(reports, shown, wording), shown, isCompressed);
+    const body = entry.bodies.get(key) ?? bodyOf(describeInstallation(narrowed, shown, wording), shown, isCompressed);
     entry.bodies.set(key, body);
     return await body;
   }

@@ -87,6 +87,18 @@ export const ACCESS_REFUSALS = {
       zh: '请联系本控制台的管理员授予相应角色。',
     },
   },
+  CLUSTER_HIDDEN: {
+    status: 403,
+    message: { en: 'You have no access to this cluster', zh: '您无权访问此集群' },
+    why: {
+      en: 'Your role applies only to clusters with certain labels. This cluster has other labels, or does not exist.',
+      zh: '您的角色仅适用于带有特定标签的集群。此集群的标签不符，或者并不存在。',
+    },
+    remedy: {
+      en: 'Choose a cluster from the list, or ask an admin of this console for access.',
+      zh: '请在列表中选择集群，或联系本控制台的管理员授予访问权限。',
+    },
+  },
   VALUES_HIDDEN: {
     status: 403,
     message: { en: 'Your role can see key names, but not values', zh: '您的角色只能查看名称，不能查看 value' },

@@ -11,7 +11,7 @@ test('an action is recorded with an address, even if the client has closed the c
   const recorded = Promise.withResolvers<AuditLine>();
   recordActions(app, recorded.resolve);
   const received = Promise.withResolvers<void>();
-  app.post('/', { config: { needs: 'admin' } }, async (asked) => {
+  app.post('/', { config: { needs: 'admin', values: 'none', clusters: 'none' } }, async (asked) => {
     Object.assign(asked, { session: ANONYMOUS });
     received.resolve();
     await once(asked.socket, 'close');

@@ -1,11 +1,16 @@
 import { readActions, type Bus } from '@etcd-ops/bus';
+import { monotonicMs } from '@etcd-ops/core';
 import { auditPageSchema, auditQuerySchema, type AuditPage } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { answer } from './answers.ts';
+import { matchesFilter } from './audit-filter.ts';
 import type { AuditLine } from './audit.ts';
+import { clusterScope } from './cluster-scope.ts';
 
 const PAGE_SIZE = 100;
 const RECENT_MAX = 1_000;
+/** How long one request looks for matching entries. The response then says where the next request continues. */
+const SEARCH_MS_MAX = 1_000;
 
 interface AuditTrail {
   /** Returns the actions whose sequence number is below `before`, newest first. */
@@ -23,10 +28,11 @@ export class RecentActions implements AuditTrail {
   #sequence = 0;
 
   add(line: AuditLine): void {
-    // Skip a read that repeats the previous entry, and requests without a session, so that they do not push other entries out of the log.
-    // A page polls a key's value every few seconds, and anyone can send requests that get rejected.
+    // Skip a refusal that repeats the previous entry, and requests without a session, so that they do not push other entries out of the
+    // log. A page polls a key's value every few seconds, and anyone can send requests that get rejected.
     const { sequence: _, time: _time, ...last } = this.#actions.at(-1) ?? {};
-    if (line.action.startsWith('GET ') && JSON.stringify(last) === JSON.stringify(line)) return;
+    const isFailedRead = line.action.startsWith('GET ') && line.outcome !== 'ok';
+    if (isFailedRead && JSON.stringify(last) === JSON.stringify(line)) return;
     if (line.outcome === 'LINK_NEEDED' || line.outcome === 'SIGN_IN_NEEDED') return;
     const count = this.#actions.push({ sequence: ++this.#sequence, time: new Date().toISOString(), ...line });
     if (count > RECENT_MAX) this.#actions.shift();
@@ -45,12 +51,21 @@ export function auditRoutes(trail: AuditTrail): FastifyPluginAsyncZod {
     app.get(
       '/audit',
       {
-        config: { needs: 'admin', isAudited: false },
+        config: { needs: 'admin', values: 'none', clusters: 'permitted', isAudited: false },
         schema: { ...answer('Lists the audit log', auditPageSchema), querystring: auditQuerySchema },
       },
-      async ({ session, query }) => {
-        const page = await trail.page(query.before);
-        return { ...page, actions: page.actions.filter(({ cluster }) => session.can('admin', cluster)) };
+      async (request) => {
+        const { before, ...filter } = request.query;
+        const scope = clusterScope(request);
+        const endsMs = monotonicMs() + SEARCH_MS_MAX;
+        const actions: AuditPage['actions'] = [];
+        let page: AuditPage | undefined;
+        do {
+          page = await trail.page(page?.next ?? before);
+          const permitted = page.actions.filter(({ cluster }) => cluster === undefined || scope.has(cluster));
+          actions.push(...permitted.filter((action) => matchesFilter(action, filter)));
+        } while (page.next !== undefined && actions.length < PAGE_SIZE && monotonicMs() < endsMs);
+        return { ...page, actions };
       },
     );
   };

@@ -34,6 +34,8 @@ import { describeStanding } from '../fleet/describe-fleet.ts';
 import { describeRestore, restoreRequest } from '../fleet/restore-request.ts';
 import { commandReach, describeFor, wordingFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
+import { clusterScope } from './cluster-scope.ts';
+import { auditedTasks } from './audited-task.ts';
 
 /** The timeout of a restore plan. Finding the point in time before a deletion may take a minute. */
 const PLAN_TIMEOUT_MS = 60_000;
@@ -47,14 +49,16 @@ export function clusterRoutes(
   // `lines` has the cached status reports of all clusters.
   const { bus, lines, progress, describeFailure } = options;
   return async (app) => {
+    const startTask = auditedTasks(app, bus);
     app.get(
       '/state',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'permitted' },
         schema: clusterAnswer('Returns the members, alarms and tasks of a cluster', clusterDetailsSchema),
       },
-      async ({ params, headers }) => {
-        const reports = await lines.read();
+      async (request) => {
+        const { params, headers } = request;
+        const reports = clusterScope(request).narrow(await lines.read());
         const wording = wordingFor(headers, options);
         const facts = { ...reports, running: progress.runningIn(params.cluster), wording };
         return describeDetails(requireReport(reports, params.cluster), facts);
@@ -63,7 +67,7 @@ export function clusterRoutes(
     app.get(
       '/settings',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: clusterAnswer(
           'Returns the settings of a cluster, and marks those that have their default value',
           clusterSettingsSchema,
@@ -74,7 +78,7 @@ export function clusterRoutes(
     app.post(
       '/tasks',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Starts a backup or a test restore', taskStartSchema),
           body: taskRequestSchema,
@@ -83,22 +87,24 @@ export function clusterRoutes(
       async (request) => {
         const { cluster } = request.params;
         const { kind } = request.body;
-        request.auditFacts = { kind };
-        return kind === 'verify'
-          ? await callApi(bus, 'verify', { cluster }, { answer: verifyAnswerSchema })
-          : await callApi(bus, 'snapshot', { cluster, kind }, { answer: snapshotAnswerSchema });
+        return await startTask(request, { kind }, async () =>
+          kind === 'verify'
+            ? await callApi(bus, 'verify', { cluster }, { answer: verifyAnswerSchema })
+            : await callApi(bus, 'snapshot', { cluster, kind }, { answer: snapshotAnswerSchema }),
+        );
       },
     );
     app.get(
       '/tasks/:task',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: { ...clusterAnswer('Returns the progress of a task', taskStateSchema), params: taskPathSchema },
       },
-      async ({ params, headers }) => {
+      async (request) => {
+        const { params, headers } = request;
         const job = await callApi(bus, 'job', { id: params.task }, { answer: jobAnswerSchema });
         // Hide the tasks of other clusters, because the user's permission was checked only for the cluster in the URL.
-        if (job.cluster !== params.cluster) return { state: 'unknown' as const };
+        if (!clusterScope(request).has(job.cluster)) return { state: 'unknown' as const };
         const { state, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = job.progress ?? {};
         const { file } = readSummary('restore', job.summary);
@@ -132,7 +138,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
     app.post(
       '/backups',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Takes a full snapshot, waits for the upload, and pins the snapshot (protects it from automatic deletion) under a name',
@@ -156,7 +162,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
     app.post(
       '/pins',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Pins a point in time, which protects its backups from automatic deletion',
@@ -175,7 +181,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
     app.delete(
       '/pins/:pin',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: { ...clusterAnswer('Releases a pin', pinAnsweredSchema), params: pinPathSchema },
       },
       async ({ params: { cluster, pin } }) =>
@@ -187,10 +193,11 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
 function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyPluginAsyncZod {
   const { bus, lines, reads } = options;
   return async (app) => {
+    const startTask = auditedTasks(app, bus);
     app.post(
       '/restore-plan',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Plans a restore without writing anything', restorePlanSchema),
           body: restoreBodySchema,
@@ -212,7 +219,7 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
     app.post(
       '/restores',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Restores a backup into new etcd data directories', taskStartSchema),
           body: restoreBodySchema,
@@ -222,8 +229,10 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
         const { params, body } = request;
         const { revision, members } = body;
         const directories = members.map(({ name, dataDir }) => `${name}: ${dataDir}`);
-        request.auditFacts = { ...(revision === undefined ? {} : { revision }), directories };
-        return await callApi(bus, 'restore', restoreRequest(params.cluster, body), { answer: restoreAnswerSchema });
+        const facts = { ...(revision === undefined ? {} : { revision }), directories };
+        return await startTask(request, facts, () =>
+          callApi(bus, 'restore', restoreRequest(params.cluster, body), { answer: restoreAnswerSchema }),
+        );
       },
     );
   };

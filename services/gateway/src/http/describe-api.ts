@@ -17,7 +17,7 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
         title: 'etcd-ops',
         version,
         description:
-          'Browses and restores the backups of etcd clusters at any point in time. `x-needs` names the permission that a request needs. Errors are problem details (RFC 9457).',
+          'Browses and restores the backups of etcd clusters at any point in time. `x-needs` names the permission that a request needs. With `x-returns-values`, the audit log records the key and revision of each value in the response. Errors are problem details (RFC 9457).',
       },
       components: {
         securitySchemes: {
@@ -33,9 +33,9 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
     },
     transform: (route) => {
       const { schema, url } = jsonSchemaTransform(route);
-      const { needs = 'nothing' } = route.route.config ?? {};
+      const { needs = 'nothing', values = 'none' } = route.route.config ?? {};
       const security = needs === 'nothing' ? [] : [{ session: [] }];
-      return { url, schema: { ...schema, security, 'x-needs': needs } };
+      return { url, schema: { ...schema, security, 'x-needs': needs, 'x-returns-values': values !== 'none' } };
     },
     transformObject: (document) => {
       const { openapiObject = {} } = document as { openapiObject?: { paths?: Record<string, object> } };
@@ -45,7 +45,11 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
       return openapiObject;
     },
   });
-  app.get('/api/v1/openapi.json', { config: { needs: 'see' }, schema: { hide: true } }, () => app.swagger());
+  app.get(
+    '/api/v1/openapi.json',
+    { config: { needs: 'see', values: 'none', clusters: 'none' }, schema: { hide: true } },
+    () => app.swagger(),
+  );
 }
 
 /** Sets the media type of error responses in the OpenAPI document, because a route's schema cannot specify a media type. */

@@ -8,6 +8,7 @@ import fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
 import { expect, test, vi } from 'vitest';
 import { ANONYMOUS, type Session } from '../access/session.ts';
 import { sendEvents, type EventStreamStart, type StreamEvent } from './event-stream.ts';
+import { recordActions } from './audit.ts';
 
 /** Serves one stream to real connections, because back pressure needs a socket. */
 async function serve(read: (start: EventStreamStart) => AsyncIterable<StreamEvent>, heartbeatMs = 60_000) {
@@ -15,6 +16,7 @@ async function serve(read: (start: EventStreamStart) => AsyncIterable<StreamEven
   const over = new AbortController();
   const session: Session = { ...ANONYMOUS, ended: over.signal };
   app.decorateRequest('problemOf', (error) => ({ code: (error as Error).message }) as Problem);
+  recordActions(app, () => undefined);
   app.addHook('onRequest', async (request) => void (request.session = session));
   app.get('/events', (request, reply) => sendEvents(request, reply, read, { heartbeatMs }));
   await app.listen({ host: '127.0.0.1', port: 0 });

@@ -71,7 +71,12 @@ export function sendEvents(
   const after = headers['last-event-id'];
   const events = read({ after: Array.isArray(after) ? after[0] : after, signal });
   const body = Readable.from(
-    streamChunks(events, { signal, heartbeatMs, problemOf: (error) => request.problemOf(error) }),
+    streamChunks(events, {
+      signal,
+      heartbeatMs,
+      onEvent: request.recordEvents(signal),
+      problemOf: (error) => request.problemOf(error),
+    }),
     {
       highWaterMark: 1,
     },
@@ -90,12 +95,14 @@ export function sendEvents(
 interface FrameOptions {
   signal: AbortSignal;
   heartbeatMs: number;
+  /** Receives the data of each event before it is sent. */
+  onEvent: (data: unknown) => void;
   problemOf: (error: unknown) => Problem;
 }
 
 async function* streamChunks(
   events: AsyncIterable<StreamEvent>,
-  { signal, heartbeatMs, problemOf }: FrameOptions,
+  { signal, heartbeatMs, onEvent, problemOf }: FrameOptions,
 ): AsyncGenerator<string> {
   yield `retry: ${RECONNECT_MS}\n\n`;
   const source = events[Symbol.asyncIterator]();
@@ -109,6 +116,7 @@ async function* streamChunks(
         continue;
       }
       if (result.done === true) return;
+      onEvent(result.value.data);
       yield formatEvent(result.value);
       next = source.next();
     }

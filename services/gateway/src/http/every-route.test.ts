@@ -189,7 +189,8 @@ test('every request of the OpenAPI document has a decided right, and is answered
       expect(statusCode, `${name} as ${role}`).toEqual(expected);
     }
     if (!path.includes('{cluster}')) continue;
-    expect((await ask('staging', route)).statusCode, `${name} of another cluster`).toBe(403);
+    const hidden = { status: 403, code: 'CLUSTER_HIDDEN' };
+    expect((await ask('staging', route)).json(), `${name} of another cluster`).toMatchObject(hidden);
     expect((await ask('staging', route, { cluster: 'staging' })).statusCode, name).not.toBeOneOf([401, 403]);
   }
 });

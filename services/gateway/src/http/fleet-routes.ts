@@ -12,6 +12,7 @@ import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';
 import { languageOf, type DescribeFailure } from './problems.ts';
 import type { RefusalCode } from './refusal.ts';
+import { clusterScope } from './cluster-scope.ts';
 
 /** The running fleet behind a gateway. */
 export interface FleetConnection {
@@ -53,12 +54,15 @@ export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod 
   return async (app) => {
     app.get(
       '/fleet',
-      { config: { needs: 'see' }, schema: answer('Lists the state of every cluster, worst first', fleetSchema) },
+      {
+        config: { needs: 'see', values: 'none', clusters: 'permitted' },
+        schema: answer('Lists the state of every cluster, worst first', fleetSchema),
+      },
       async (request, reply) => {
-        const { headers, session } = request;
+        const { headers } = request;
         const isCompressed = acceptsGzip(request);
         const body = await responseCache.of(await lines.read(), wordingFor(headers, options), {
-          maySee: (name) => session.can('see', name),
+          narrow: clusterScope(request).narrow,
           isCompressed,
         });
         if (isCompressed) void reply.header('content-encoding', 'gzip');

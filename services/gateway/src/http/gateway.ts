@@ -25,7 +25,7 @@ import { liveRoutes, type LiveClusters } from './live-routes.ts';
 import { translateWarnings } from './local-warnings.ts';
 import { languageOf, problemOf, problemPage, type DescribeFailure } from './problems.ts';
 import { HttpProblem } from './refusal.ts';
-import type { RouteRight } from './rights.ts';
+import type { DeclaredRoute } from './route-access.ts';
 import { taskRoutes } from './task-routes.ts';
 import { rollbackRoutes } from './rollback-routes.ts';
 import { undeleteRoutes } from './undelete-routes.ts';
@@ -66,7 +66,7 @@ export interface Gateway extends AsyncDisposable {
   app: FastifyInstance;
   /** Returns the path of a new one-time link, including its secret. */
   newLink(): string;
-  rights: readonly RouteRight[];
+  rights: readonly DeclaredRoute[];
 }
 
 /** The maximum size of the request headers. It is large because URLs contain etcd keys, which may be long. */
@@ -133,9 +133,9 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   });
   translateWarnings(app);
   const recent = new RecentActions();
-  recordActions(app, (line) => {
+  recordActions(app, (line, kind) => {
     recent.add(line);
-    audit?.(line);
+    audit?.(line, kind);
   });
   const rights = await guard(app, access);
   // On the host of a daemon (`nearby`), the settings of the cluster are loaded before any of its routes runs.

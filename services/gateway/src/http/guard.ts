@@ -4,7 +4,7 @@ import type { SessionFacts } from '@etcd-ops/http-api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { ANONYMOUS, type Session } from '../access/session.ts';
 import { HttpProblem, type RefusalCode } from './refusal.ts';
-import { checkRight, requireRights, type RouteRight } from './rights.ts';
+import { accessOf, checkRight, requireDeclarations, type DeclaredRoute } from './route-access.ts';
 
 const SELF = ["'self'"];
 
@@ -14,11 +14,8 @@ export interface Access extends Disposable {
   secret?: string;
   /** The error code for requests without a session. */
   refusal: RefusalCode;
-  /**
-   * Returns whether a sender who is not signed in may make this request, for example for the sign-in page. It applies only to requests that
-   * need no permission.
-   */
-  isPublic(request: FastifyRequest): boolean;
+  /** Whether the static pages are served without a session. */
+  hasPublicPages: boolean;
   /** @throws HttpProblem for requests from pages of other sites. */
   checkOrigin(request: FastifyRequest): void;
   find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined>;
@@ -29,9 +26,9 @@ export interface Access extends Disposable {
 
 /**
  * Rejects a request if it has no session, or if the session does not have the permission that the route needs.
- * @returns The permissions of all API routes, including routes that are registered later.
+ * @returns The declarations of all API routes, including routes that are registered later.
  */
-export async function guard(app: FastifyInstance, access: Access): Promise<readonly RouteRight[]> {
+export async function guard(app: FastifyInstance, access: Access): Promise<readonly DeclaredRoute[]> {
   await app.register(cookie, access.secret === undefined ? {} : { secret: access.secret });
   await app.register(helmet, {
     contentSecurityPolicy: {
@@ -61,10 +58,10 @@ export async function guard(app: FastifyInstance, access: Access): Promise<reado
     access.checkOrigin(request);
     const session = await access.find(request, reply);
     if (session !== undefined) request.session = session;
-    const { needs } = request.routeOptions.config;
-    const isOpen = needs === 'nothing' || (needs === undefined && access.isPublic(request));
+    const { needs } = accessOf(request);
+    const isOpen = needs === 'nothing' || (needs === undefined && access.hasPublicPages);
     if (session === undefined && !isOpen) throw new HttpProblem(access.refusal);
     checkRight(request);
   });
-  return requireRights(app);
+  return requireDeclarations(app);
 }

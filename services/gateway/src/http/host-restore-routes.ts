@@ -12,6 +12,7 @@ import { requireReport } from '../fleet/describe-cluster.ts';
 import { describeHostRestore, hostPlanRequest, hostStartRequest } from '../fleet/host-restore-request.ts';
 import { clusterAnswer } from './answers.ts';
 import { commandReach, type FleetConnection } from './fleet-routes.ts';
+import { auditedTasks } from './audited-task.ts';
 
 type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nats' | 'nearby'> & {
   reads: Pick<Reads, 'timeline'>;
@@ -22,10 +23,11 @@ type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nat
 export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsyncZod {
   const { bus, reads, planTimeoutMs } = options;
   return async (app) => {
+    const startTask = auditedTasks(app, bus);
     app.post(
       '/host-restore-plan',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer("Plans a restore on the members' hosts without writing anything", hostRestorePlanSchema),
           body: hostRestoreBodySchema,
@@ -54,7 +56,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
     app.post(
       '/host-restores',
       {
-        config: { needs: 'operate' },
+        config: { needs: 'operate', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Restores the data directory of one member on its host, from the same backup as the other members',
@@ -66,8 +68,10 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
       async (request) => {
         const { params, body } = request;
         const { revision, continuesAt, host } = body;
-        request.auditFacts = { revision, ...(continuesAt === undefined ? {} : { continuesAt }), ...host };
-        return await callApi(bus, 'restore', hostStartRequest(params.cluster, body), { answer: restoreAnswerSchema });
+        const facts = { revision, ...(continuesAt === undefined ? {} : { continuesAt }), ...host };
+        return await startTask(request, facts, () =>
+          callApi(bus, 'restore', hostStartRequest(params.cluster, body), { answer: restoreAnswerSchema }),
+        );
       },
     );
   };

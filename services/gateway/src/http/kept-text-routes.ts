@@ -14,7 +14,7 @@ export function keptTextRoutes(): FastifyPluginAsyncZod {
   /** The search texts by user and id, oldest first. */
   const kept = new Map<string, { text: string; atMs: number }>();
   return async (app) => {
-    const config = { needs: 'read', isAudited: false } as const;
+    const config = { needs: 'read', values: 'none', clusters: 'none', isAudited: false } as const;
     app.post(
       '/searches/:id',
       {

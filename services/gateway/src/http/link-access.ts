@@ -10,6 +10,7 @@ const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
 /** Allows only browsers on this machine that opened a one-time link. Links and sessions are lost when the process exits. */
 export class LinkAccess implements Access {
   readonly refusal = 'LINK_NEEDED';
+  readonly hasPublicPages = false;
   readonly ways = { ways: ['link' as const] };
   readonly #links = new Set<string>();
   readonly #sessions = new Map<string, Session>();
@@ -19,11 +20,6 @@ export class LinkAccess implements Access {
     const secret = newSecret();
     this.#links.add(secret);
     return `${LINK_PATH}?link=${secret}`;
-  }
-
-  /** Only the link itself can be requested without a session. */
-  isPublic({ url }: FastifyRequest): boolean {
-    return url.split('?')[0] === LINK_PATH;
   }
 
   /**
@@ -45,7 +41,7 @@ export class LinkAccess implements Access {
   async addRoutes(app: FastifyInstance): Promise<void> {
     app.get<{ Querystring: { link?: string } }>(
       LINK_PATH,
-      { schema: { hide: true }, config: { isAudited: true } },
+      { schema: { hide: true }, config: { needs: 'nothing', values: 'none', clusters: 'none', isAudited: true } },
       async (request, reply) => this.#redeemLink(request, reply),
     );
   }

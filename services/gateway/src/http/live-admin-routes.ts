@@ -13,6 +13,7 @@ import { z } from 'zod';
 import { clusterAnswer } from './answers.ts';
 import { sendEvents } from './event-stream.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
+import { valuesInChanges } from './seen-values.ts';
 
 const EVENTS = {
   description:
@@ -26,7 +27,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.get(
       '/watch',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInChanges, clusters: 'own' },
         schema: {
           ...clusterAnswer('Streams the changes under a prefix as server-sent events', z.unknown()),
           querystring: liveWatchQuerySchema,
@@ -41,7 +42,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.get(
       '/members',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: clusterAnswer('Lists the members with their state, and the alarms', liveMembersSchema),
       },
       async ({ params }) => await liveIn(clusters, params).members(),
@@ -49,7 +50,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.get(
       '/leases',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: clusterAnswer('Lists up to 500 leases with their keys, sorted by expiry', liveLeasesSchema),
       },
       async ({ params }) => await liveIn(clusters, params).leases.list(),
@@ -57,7 +58,7 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.post(
       '/leases',
       {
-        config: { needs: 'write' },
+        config: { needs: 'write', values: 'none', clusters: 'own' },
         schema: { ...clusterAnswer('Grants, renews or revokes a lease', leaseActedSchema), body: leaseActionSchema },
       },
       async (request) => {
@@ -68,13 +69,16 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     );
     app.get(
       '/users',
-      { config: { needs: 'admin' }, schema: clusterAnswer('Lists the users and roles of etcd', liveUsersSchema) },
+      {
+        config: { needs: 'admin', values: 'none', clusters: 'own' },
+        schema: clusterAnswer('Lists the users and roles of etcd', liveUsersSchema),
+      },
       async ({ params }) => await liveIn(clusters, params).users.list(),
     );
     app.post(
       '/users',
       {
-        config: { needs: 'admin' },
+        config: { needs: 'admin', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Changes a user, a role or its permissions', liveUsersSchema),
           body: userActionSchema,

@@ -21,6 +21,7 @@ import { clusterAnswer } from './answers.ts';
 import type { Session } from '../access/session.ts';
 import type { Live } from '@etcd-ops/actions/live';
 import { HttpProblem, type RefusalCode } from './refusal.ts';
+import { valuesInHistory, valuesInLiveValue, valuesInSearch, valuesInUndo } from './seen-values.ts';
 
 /** The maximum body size of a write. etcd accepts 1.5 MiB by default, and base64 and JSON make a request larger. */
 export const WRITE_BYTES_MAX = 4 * 1024 * 1024;
@@ -55,7 +56,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
     app.get(
       '/',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: clusterAnswer('Returns the state of the running cluster, if this server can reach it', liveStateSchema),
       },
       async (request) => await fetchLiveState(clusters, request),
@@ -63,7 +64,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
     app.get(
       '/tree',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Lists one level of the key tree', treePageSchema),
           querystring: liveTreeQuerySchema,
@@ -74,7 +75,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
     app.get(
       '/keys',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Finds the keys whose name contains a text', searchPageSchema),
           querystring: liveSearchQuerySchema,
@@ -85,7 +86,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
     app.get(
       '/value',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInLiveValue, clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Returns the value of a key. For a Kubernetes Secret, returns only the size of the value',
@@ -99,7 +100,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
     app.get(
       '/secret-value',
       {
-        config: { needs: 'read-secrets' },
+        config: { needs: 'read-secrets', values: valuesInLiveValue, clusters: 'own' },
         schema: {
           ...clusterAnswer('Returns the value of a key, even if the key holds a Kubernetes Secret', liveValueSchema),
           querystring: liveValueQuerySchema,
@@ -118,7 +119,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
     app.get(
       '/history',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInHistory, clusters: 'own' },
         schema: {
           ...clusterAnswer('Lists the versions of a key that etcd still has', liveHistorySchema),
           querystring: liveValueQuerySchema.pick({ key: true }),
@@ -129,7 +130,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
     app.get(
       '/timeline',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: clusterAnswer(
           'Returns which history (timeline) in the backups belongs to the running cluster',
           liveTimelineSchema,
@@ -164,7 +165,7 @@ function fullScanRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.get(
       '/usage',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Shows which keys use the most space', usageSchema),
           querystring: liveUsageQuerySchema,
@@ -176,7 +177,7 @@ function fullScanRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.post(
       '/value-keys',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInSearch, clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Finds the keys whose value contains a text. Kubernetes Secrets are searched only if the user has permission to read them.',
@@ -185,11 +186,13 @@ function fullScanRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
           body: liveSearchQuerySchema,
         },
       },
-      async ({ params, body, session }) =>
-        await liveIn(clusters, params).keys.searchValues({
-          ...body,
-          secrets: session.can('read-secrets', params.cluster),
-        }),
+      async (request) => {
+        const { params, body, session } = request;
+        const secrets = session.can('read-secrets', params.cluster);
+        const page = await liveIn(clusters, params).keys.searchValues({ ...body, secrets });
+        request.auditFacts = { matches: page.keys.length };
+        return page;
+      },
     );
   };
 }
@@ -204,7 +207,7 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/writes',
       {
         bodyLimit: WRITE_BYTES_MAX,
-        config: { needs: 'write' },
+        config: { needs: 'write', values: valuesInUndo, clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Atomically writes and deletes keys, unless they have changed since they were read',
@@ -226,7 +229,7 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.get(
       '/prefix',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Previews the deletion of a prefix', livePrefixSchema),
           querystring: livePrefixQuerySchema,
@@ -238,7 +241,7 @@ function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
     app.post(
       '/prefix-deletions',
       {
-        config: { needs: 'write' },
+        config: { needs: 'write', values: valuesInUndo, clusters: 'own' },
         schema: {
           ...clusterAnswer(
             'Deletes all keys with a prefix. Deletes nothing if any of these keys was written after the preview',

@@ -65,5 +65,9 @@ async function reportEnd(
   lines.end();
   await responseEnded;
   if (finalLine.state === 'failed') request.recordEnd(finalLine.problem.code, { result: 'failed' });
-  else request.recordEnd('ok', { result: 'done', written: finalLine.written });
+  else request.recordEnd('ok', { result: isWhole(finalLine) ? 'done' : 'partial', written: finalLine.written });
+}
+
+function isWhole({ changedMeanwhile, missing = 0, refused = [] }: UndeleteDone): boolean {
+  return changedMeanwhile.length + missing + refused.length === 0;
 }

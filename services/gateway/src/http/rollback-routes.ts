@@ -27,6 +27,7 @@ import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
+import { valuesInRollbackPlan } from './seen-values.ts';
 
 /**
  * The routes that roll back the running cluster's keys to a point in time. A rollback is first planned and then applied. The planned
@@ -37,14 +38,16 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
     app.post(
       '/rollback-plan',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: valuesInRollbackPlan, clusters: 'own' },
         schema: {
           ...answer('Plans a rollback to a point in time without writing anything', rollbackSummarySchema),
           params: momentPathSchema,
           body: rollbackPlanRequestSchema,
         },
       },
-      async ({ params, body, session }) => {
+      async (httpRequest) => {
+        const { params, body, session } = httpRequest;
+        httpRequest.auditFacts = auditFacts(body);
         // Selecting by labels can reveal values, so it needs more than the permission `see`.
         checkSelector(body.select, session, params.cluster);
         await using opened = new AsyncDisposableStack();
@@ -65,7 +68,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
     app.post(
       '/rollback',
       {
-        config: { needs: 'write' },
+        config: { needs: 'write', values: 'none', clusters: 'own' },
         schema: {
           summary:
             'Rolls keys of the running cluster back, as shown in the confirmed plan. The current state is first pinned (kept in the backups)',

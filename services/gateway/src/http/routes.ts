@@ -30,6 +30,8 @@ import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer, clusterAnswer, momentAnswer } from './answers.ts';
 import { HttpProblem } from './refusal.ts';
+import { valuesInComparison, valuesInHistory, valuesInSearch } from './seen-values.ts';
+import { clusterScope } from './cluster-scope.ts';
 
 /** Throws the HttpProblem SECRET_HIDDEN for a Secret, if the session may not read Secrets. */
 function checkSecret(session: Session, cluster: string, isSecret: boolean): void {
@@ -57,17 +59,18 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/clusters',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'permitted' },
         schema: answer('Lists the clusters that the user can read', z.object({ clusters: z.array(clusterSchema) })),
       },
-      async ({ session }) => ({
-        clusters: (await reads.clusters()).filter(({ name }) => session.can('see', name)),
-      }),
+      async (request) => {
+        const scope = clusterScope(request);
+        return { clusters: (await reads.clusters()).filter(({ name }) => scope.has(name)) };
+      },
     );
     app.get(
       '/clusters/:cluster/timeline',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: clusterAnswer(
           'Returns the full snapshots, the ranges of revisions that can and cannot be restored, and the pins (backups that are protected from deletion)',
           timelineSchema,
@@ -78,7 +81,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/clusters/:cluster/activity',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Counts writes and deletes over time', activitySchema),
           querystring: activityQuerySchema,
@@ -89,7 +92,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/clusters/:cluster/moments',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Finds a point in time in the backups', momentSchema),
           querystring: findMomentQuerySchema,
@@ -100,7 +103,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/clusters/:cluster/history',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInHistory, clusters: 'own' },
         schema: { ...clusterAnswer('Lists the versions of a key', historySchema), querystring: historyQuerySchema },
       },
       async ({ params, query, session }) => {
@@ -124,7 +127,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: momentAnswer(
           'Prepares the backup of a point in time for browsing, and returns the progress',
           openingSchema,
@@ -135,7 +138,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/tree',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: { ...momentAnswer('Lists one level of the key tree', treePageSchema), querystring: treeQuerySchema },
       },
       async (request, reply) => {
@@ -151,7 +154,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/keys',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...momentAnswer('Finds the keys whose name contains a text', searchPageSchema),
           querystring: searchQuerySchema,
@@ -162,7 +165,7 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/value',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInComparison, clusters: 'own' },
         schema: { ...momentAnswer('Returns the value of a key', valueSchema), querystring: valueQuerySchema },
       },
       async ({ params, query, session }) => {
@@ -185,7 +188,7 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.post(
       '/value-keys',
       {
-        config: { needs: 'read' },
+        config: { needs: 'read', values: valuesInSearch, clusters: 'own' },
         schema: {
           ...momentAnswer(
             'Finds the keys whose value contains a text. Kubernetes Secrets are searched only if the user has permission to read them.',
@@ -194,13 +197,20 @@ function fullScanRoutes(reads: Reads): FastifyPluginAsyncZod {
           body: searchQuerySchema,
         },
       },
-      async ({ params, body, session }) =>
-        await reads.searchValues(params, { ...body, secrets: session.can('read-secrets', params.cluster) }),
+      async (request) => {
+        const { params, body, session } = request;
+        const page = await reads.searchValues(params, {
+          ...body,
+          secrets: session.can('read-secrets', params.cluster),
+        });
+        request.auditFacts = { matches: page.keys.length };
+        return page;
+      },
     );
     app.get(
       '/usage',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...momentAnswer(
             'Shows which keys use the most space, and their growth since an earlier point in time',
@@ -220,7 +230,7 @@ function deletedRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/clusters/:cluster/deleted',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...clusterAnswer('Lists the deletions, newest first', deletedSchema),
           querystring: deletedQuerySchema,

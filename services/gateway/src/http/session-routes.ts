@@ -5,6 +5,7 @@ import { ANONYMOUS, type Session } from '../access/session.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
 import { answer } from './answers.ts';
 import type { Access } from './guard.ts';
+import { clusterScope } from './cluster-scope.ts';
 
 /** Describes the user, the available `ways` to sign in, and the user's permissions, optionally for one cluster. */
 export function describeSession(session: Session, ways: Access['ways'], cluster?: string): SessionFacts {
@@ -33,18 +34,19 @@ export function sessionRoutes(
     app.get(
       '/session',
       {
-        config: { needs: 'nothing' },
+        config: { needs: 'nothing', values: 'none', clusters: 'permitted' },
         schema: {
           ...answer('Returns the signed-in user and their permissions', sessionSchema),
           querystring: sessionQuerySchema,
         },
       },
-      async ({ session, query }) => {
+      async (request) => {
+        const { session, query } = request;
         // Prefetch the clusters' status reports. The page requests them next, and listing a thousand clusters is slow.
         if (session !== ANONYMOUS) lines?.read().catch(() => undefined);
         const facts = {
           ...describeSession(session, ways, query.cluster),
-          ...(savedFlags !== undefined && session.can('see', savedFlags.cluster) && { savedFlags }),
+          ...(savedFlags !== undefined && clusterScope(request).has(savedFlags.cluster) && { savedFlags }),
         };
         return lines === undefined ? facts : { ...facts, hasFleet: true as const };
       },

@@ -28,6 +28,7 @@ export interface SignInOptions {
   labelsOf?: ((cluster: string) => Labels | undefined) | undefined;
 }
 
+const SIGN_IN_ROUTE = { needs: 'nothing', values: 'none', clusters: 'none', isAudited: true } as const;
 const OIDC_PATH = '/sign-in/oidc';
 const OIDC_CALLBACK = `${OIDC_PATH}/callback`;
 /** The time window of all rate limits. */
@@ -43,6 +44,8 @@ const LOOPBACK = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 /** Allows access to users who sign in with a password or through an OpenID Connect provider. */
 export class SignInAccess implements Access {
   readonly refusal = 'SIGN_IN_NEEDED';
+  /** The static pages hold no data, and include the sign-in form. */
+  readonly hasPublicPages = true;
   readonly ways: Pick<SessionFacts, 'ways' | 'provider'>;
   /** Signs the cookies. */
   readonly secret: string;
@@ -82,11 +85,6 @@ export class SignInAccess implements Access {
         ? randomBytes(KEY_LENGTH_MIN).toString('base64')
         : await readSecretFile(sessionKeyFile, KEY_LENGTH_MIN);
     return new SignInAccess(options, secret);
-  }
-
-  /** The static pages are public, because they hold no data and include the sign-in form. */
-  isPublic(): boolean {
-    return true;
   }
 
   /**
@@ -142,7 +140,7 @@ export class SignInAccess implements Access {
       app.post(
         '/',
         {
-          config: { needs: 'nothing', isAudited: true },
+          config: SIGN_IN_ROUTE,
           schema: { ...answer('Signs in with a password', sessionSchema), body: signInSchema },
         },
         async (request, reply) => {
@@ -164,7 +162,7 @@ export class SignInAccess implements Access {
       app.delete(
         '/',
         {
-          config: { needs: 'nothing', isAudited: true },
+          config: SIGN_IN_ROUTE,
           schema: { ...answer('Signs out', sessionSchema), querystring: signOutQuerySchema },
         },
         async (request, reply) => {
@@ -189,14 +187,14 @@ export class SignInAccess implements Access {
       timeWindow: LIMIT_WINDOW_MS,
       keyGenerator: ({ ip }) => ip,
     });
-    app.get(OIDC_PATH, { config: { isAudited: true }, schema: { hide: true } }, async (request, reply) => {
+    app.get(OIDC_PATH, { config: SIGN_IN_ROUTE, schema: { hide: true } }, async (request, reply) => {
       checkEncrypted(request);
       const { url, secrets } = await orProviderFailed(request, provider.begin());
       const { name, options } = oidcCookie(request);
       const content = Buffer.from(JSON.stringify(secrets)).toString('base64url');
       return reply.setCookie(name, content, options).redirect(url.href, 303);
     });
-    app.get(OIDC_CALLBACK, { config: { isAudited: true }, schema: { hide: true } }, async (request, reply) => {
+    app.get(OIDC_CALLBACK, { config: SIGN_IN_ROUTE, schema: { hide: true } }, async (request, reply) => {
       const { name, options } = oidcCookie(request);
       const secrets = readSignInSecrets(request, name);
       void reply.clearCookie(name, options);

@@ -30,7 +30,7 @@ export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/snapshot-plan',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...answer('Estimates the size of a snapshot file and the time to write it', snapshotPlanSchema),
           ...requestSchemas,
@@ -41,7 +41,7 @@ export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/snapshot',
       {
-        config: { needs: 'read-secrets' },
+        config: { needs: 'read-secrets', values: 'none', clusters: 'own' },
         schema: {
           ...answer('Writes the snapshot file, and returns the progress', snapshotStateSchema),
           ...requestSchemas,
@@ -52,7 +52,7 @@ export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
     app.get(
       '/snapshot/file',
       {
-        config: { needs: 'read-secrets' },
+        config: { needs: 'read-secrets', values: 'all', clusters: 'own' },
         schema: {
           summary: 'Downloads the snapshot file',
           ...requestSchemas,

@@ -4,6 +4,7 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { listTasks } from '../fleet/describe-cluster.ts';
 import { answer } from './answers.ts';
 import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
+import { clusterScope } from './cluster-scope.ts';
 
 const TASKS_MAX = 300;
 const STATE_SORT_ORDER = ['running', 'failed', 'done'];
@@ -17,12 +18,14 @@ export function taskRoutes({
   return async (app) => {
     app.get(
       '/tasks',
-      { config: { needs: 'see' }, schema: answer('Lists the tasks of all clusters', fleetTasksSchema) },
-      async ({ session, headers }): Promise<FleetTasks> => {
-        const { atMs, clusters } = await lines.read();
-        const describe = describeFor(headers, describeFailure);
+      {
+        config: { needs: 'see', values: 'none', clusters: 'permitted' },
+        schema: answer('Lists the tasks of all clusters', fleetTasksSchema),
+      },
+      async (request): Promise<FleetTasks> => {
+        const { atMs, clusters } = clusterScope(request).narrow(await lines.read());
+        const describe = describeFor(request.headers, describeFailure);
         const tasks = clusters
-          .filter(({ cluster }) => session.can('see', cluster))
           .flatMap((report) =>
             listTasks(report, progress.runningIn(report.cluster), describe).map((task) => ({
               ...task,

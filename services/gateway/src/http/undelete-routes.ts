@@ -49,7 +49,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
     app.post(
       '/plan',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', values: 'none', clusters: 'own' },
         schema: {
           ...momentAnswer('Plans an undelete without writing anything', undeleteSummarySchema),
           body: planRequestSchema,
@@ -71,7 +71,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
     app.post(
       '/return',
       {
-        config: { needs: 'write' },
+        config: { needs: 'write', values: 'none', clusters: 'own' },
         schema: {
           summary:
             'Writes keys from the backup of a point in time into the running cluster, as shown in the confirmed plan',

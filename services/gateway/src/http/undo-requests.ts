@@ -36,8 +36,8 @@ export function sealPlan(
   return { plan: seal.close(confirmation), ...(isUrgent && { keepPlan: seal.close(ONLY_VOLUMES) }) };
 }
 
-/** Returns the selection and all options of a write, for the audit trail. */
-export function auditFacts({ select, plan: _plan, ...options }: { select: object; plan: string }): AuditFacts {
+/** Returns the selection and all options of a plan or a write, for the audit trail. */
+export function auditFacts({ select, plan: _plan, ...options }: { select: object; plan?: string }): AuditFacts {
   const fields = Object.entries<AuditFacts[string] | boolean>({ ...select, ...options });
   return Object.fromEntries(fields.map(([name, value]) => [name, typeof value === 'boolean' ? String(value) : value]));
 }

@@ -20,7 +20,7 @@ export function verdictRoutes(readVerdict: ReadVerdict | undefined): FastifyPlug
     app.get(
       '/verdict',
       {
-        config: { needs: 'see', isWithoutDaemon: true },
+        config: { needs: 'see', values: 'none', clusters: 'own', isWithoutDaemon: true },
         schema: clusterAnswer(
           'Returns the verdict and the problems that `etcd-ops status` reports on the machine of `etcd-ops ui`',
           clusterVerdictSchema,

@@ -28,7 +28,13 @@ export function summarizeRollback({ request, result }: RollbackPlan): Omit<Rollb
     equal: result.present,
     changes: [deleted, revert, create]
       .flatMap((ofAction) => ofAction.slice(0, CHANGES_MAX))
-      .map((one) => ({ name: fullName(one), action: one.action, ...(one.diff && { diff: one.diff }) })),
+      .map((one) => ({
+        key: one.key,
+        name: fullName(one),
+        action: one.action,
+        ...(one.diff && { diff: one.diff }),
+        ...(one.diffRevisions && { diffRevisions: one.diffRevisions }),
+      })),
     leased: changes.filter(({ leased }) => leased === true).length,
     confirm: confirm.map((kind) => ({ kind, ...sample(changes.filter(({ guard }) => guard === kind)) })),
     leftOut: [...Map.groupBy(result.leftOut, ({ reason }) => reason)].map(([reason, entries]) => ({

@@ -60,7 +60,9 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
     });
     return true;
   };
-  return { ...(await searchIn((from) => moment.range({ from }), query, matches)), excerpts };
+  const modRevisions: number[] = [];
+  const collect = (pair: KeyValue): boolean => matches(pair) && modRevisions.push(pair.modRevision) > 0;
+  return { ...(await searchIn((from) => moment.range({ from }), query, collect)), modRevisions, excerpts };
 }
 
 /** Scans the keys after `after` until the page is full or its time is up. `next` is the last key scanned, whether or not it matched. */

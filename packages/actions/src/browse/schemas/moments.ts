@@ -124,6 +124,10 @@ export type ValueSearchQuery = z.infer<typeof valueSearchQuerySchema>;
 export const searchPageSchema = z.object({
   keys: z.array(keySchema),
   next: keySchema.exactOptional().describe('More results may follow after this key'),
+  modRevisions: z
+    .array(revisionSchema)
+    .exactOptional()
+    .describe('For a search in values, the mod revision of each key in `keys`'),
   excerpts: z
     .array(z.object({ key: keySchema, before: z.string(), match: z.string(), after: z.string() }))
     .exactOptional()

@@ -104,6 +104,7 @@ export const rollbackReportShape = {
           .array(z.string())
           .exactOptional()
           .describe('diff lines: - marks the current value, + the value after the rollback'),
+        diffRevisions: z.array(z.int()).exactOptional().describe('the mod revisions of the two values in `diff`'),
       }),
     )
     .describe('in the order in which they are written'),
