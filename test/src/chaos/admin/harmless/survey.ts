@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Semaphore } from '@etcd-ops/core';
 import { describeReports, isAbout, MOMENT_PERIOD_MS } from './judge.ts';
@@ -9,8 +8,6 @@ import { deriveTruths, type Moment, type Truth } from './truth.ts';
 /** The pause between two questions to one observer. Each command takes CPU time from the services, so the pace drops between the acts. */
 export const PAUSE_MS = { act: 3_000, rest: 20_000 };
 const ANSWER_MS_MAX = 180_000;
-/** The commands of all rounds take turns. Otherwise they would starve the services, and each answer would span many seconds. */
-const COMMANDS = new Semaphore(availableParallelism());
 
 /** Keeps asking all observers, and records their answers together with the truth. */
 export class Survey implements AsyncDisposable {
@@ -21,6 +18,8 @@ export class Survey implements AsyncDisposable {
   readonly #loops: Promise<void>[];
   readonly #note: (text: string) => void;
   readonly #lastSaid = new Map<string, string>();
+  /** The commands take turns. Together they would starve the services, and each answer would span many seconds. */
+  readonly #commands = new Semaphore(1);
   #pauseMs = PAUSE_MS.rest;
   #isOver = false;
 
@@ -86,7 +85,7 @@ export class Survey implements AsyncDisposable {
 
   async #keepAsking(observer: Observer): Promise<void> {
     while (!this.#isOver) {
-      await (observer.isCommand === true ? COMMANDS.run(() => this.#ask(observer)) : this.#ask(observer));
+      await (observer.isCommand === true ? this.#commands.run(() => this.#ask(observer)) : this.#ask(observer));
       const untilMs = Date.now();
       // A probe rests, unless an act begins.
       const acts = this.#acts.length;
