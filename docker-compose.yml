@@ -9,7 +9,7 @@
 #   docker compose --profile s3 up --wait                # adds an S3 server, and backs up to it
 #   docker compose --profile observe up --wait           # adds Prometheus on :9090 and Grafana on :3000
 #   docker compose --profile console up --wait           # adds the web console on :8080; the next command creates its user
-#   docker compose run --rm cli ui-user add ada --role admin --nats nats://nats:4222
+#   docker compose run --rm cli ui-user add ada --role admin --all-clusters --nats nats://nats:4222
 #     With ETCD_OPS_CONSOLE_WRITES=yes in the environment, the console can also modify the running clusters.
 #
 # To move this fleet to a release's Compose archive and keep its volumes, extract the archive, and copy deploy/fleet to `fleet` there

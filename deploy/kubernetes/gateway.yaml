@@ -5,7 +5,7 @@
 #      (user.nk of the NATS user gateway, from `etcd-ops nats-config`).
 #   3. Add --console to the arguments in apply.yaml, and apply it again.
 #   4. kubectl apply -f gateway.yaml
-#   5. Create a user with `etcd-ops ui-user add ada --role admin --nats nats://...`, connected as the NATS user operator-ops.
+#   5. Create a user with `etcd-ops ui-user add ada --role admin --all-clusters --nats nats://...`, connected as the NATS user operator-ops.
 #      For single sign-on, add `oidc` to console.yaml instead, and allow access to the provider in the network policy to-console.
 #   6. Optional: to let the console read and change running clusters, uncomment the lines with `writer` here and in restorer.yaml,
 #      and create the Secret nats-gateway-writer.

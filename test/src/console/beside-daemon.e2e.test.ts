@@ -129,7 +129,9 @@ describe('the console of a daemon', skipFor(missingServers()), () => {
   test('a separate console admits the users of its file, and goes on after a restart of the daemon', async () => {
     const [port] = await freePorts(1);
     writeFileSync(scratch.file('access.yaml'), `listen: 127.0.0.1:${port}\n`);
-    const adding = promisify(execFile)(WRAPPER, ['ui-user', 'add', 'ada', '--role', 'admin'], { cwd: scratch.path });
+    const adding = promisify(execFile)(WRAPPER, ['ui-user', 'add', 'ada', '--role', 'admin', '--all-clusters'], {
+      cwd: scratch.path,
+    });
     adding.child.stdin?.end('correct horse battery\n');
     await adding;
     await using _ui = startCli([

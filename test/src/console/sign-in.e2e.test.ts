@@ -55,7 +55,16 @@ describe('signing in to the console', skipFor(reason), () => {
     const password = await hashPassword(PASSWORD);
     const add = async (name: string, ...grants: Grant[]): Promise<void> =>
       await users.save(name, { password, passwordChangedAt: '2026-01-01T00:00:00Z', grants });
-    const adding = promisify(execFile)(WRAPPER, ['ui-user', 'add', 'ada', '--role', 'reader', '--users-file', file]);
+    const adding = promisify(execFile)(WRAPPER, [
+      'ui-user',
+      'add',
+      'ada',
+      '--role',
+      'reader',
+      '--all-clusters',
+      '--users-file',
+      file,
+    ]);
     adding.child.stdin?.end(`${PASSWORD}\n`);
     await adding;
     await add('view', { role: 'viewer' });

@@ -1,4 +1,5 @@
 import { text } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import { connectBus, ensureConsoleTopology, inboxPrefix } from '@etcd-ops/bus';
 import {
   BusUsers,
@@ -9,11 +10,12 @@ import {
   type User,
   type Users,
 } from '@etcd-ops/gateway';
-import { labelsOf, natsAccess, readReplicas, requestOptions } from '@etcd-ops/daemon';
+import { natsAccess, readReplicas, requestOptions } from '@etcd-ops/daemon';
 import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/texts';
 import { promptHidden } from '../output/ask-hidden.ts';
 import { emitText } from '../output/emit.ts';
 import type { UiUserOptions } from './ui-user-flags.ts';
+import { changedGrant, usageError } from './user-grant.ts';
 
 /** The minimum password length. NIST SP 800-63B requires 8 characters, and 15 if the password is the only factor. */
 const PASSWORD_LENGTH_MIN = 12;
@@ -41,15 +43,11 @@ export async function runUiUser(
         },
       );
     }
-    await users.save(name, { ...(await newPassword(name)), grants: [grantOf(options)] });
-    return emitText(ownText({ en: `${name} can now sign in.`, zh: `${name} 已可以登录。` }));
+    const grants = [changedGrant(name, [], options)];
+    await users.save(name, { ...(await newPassword(name)), grants });
+    return emitGrants({ en: `${name} can now sign in.`, zh: `${name} 已可以登录。` }, name, grants);
   }
-  if (existingUser === undefined) {
-    throw usageError(
-      { en: `There is no user ${name}`, zh: `没有用户 ${name}` },
-      { en: '`etcd-ops ui-user list` shows all users.', zh: '`etcd-ops ui-user list` 可列出所有用户。' },
-    );
-  }
+  if (existingUser === undefined) throw noSuchUser(name);
   await changeUser(users, action, { name, known: existingUser, options });
 }
 
@@ -78,14 +76,30 @@ async function changeUser(
     await users.remove(name);
     return emitText(ownText({ en: `${name} can no longer sign in.`, zh: `${name} 已不能再登录。` }));
   }
-  await users.save(name, {
-    ...existingUser,
-    ...(action === 'role' ? { grants: [grantOf(options)] } : await newPassword(name)),
-  });
-  emitText(
-    action === 'role'
-      ? ownText({ en: `The role of ${name} was changed.`, zh: `${name} 的角色已更改。` })
-      : ownText({ en: `${name} has a new password.`, zh: `${name} 的密码已更改。` }),
+  if (action === 'password') {
+    const password = await newPassword(name);
+    // The role may have changed while the prompt was open.
+    const current = await users.find(name);
+    if (current === undefined) throw noSuchUser(name);
+    await users.save(name, { ...current, ...password });
+    return emitText(ownText({ en: `${name} has a new password.`, zh: `${name} 的密码已更改。` }));
+  }
+  const grants = [changedGrant(name, existingUser.grants, options)];
+  if (isDeepStrictEqual(grants, existingUser.grants)) {
+    return emitGrants({ en: `Nothing was changed for ${name}.`, zh: `${name} 没有任何更改。` }, name, grants);
+  }
+  await users.save(name, { ...existingUser, grants });
+  emitGrants({ en: `The role of ${name} was changed.`, zh: `${name} 的角色已更改。` }, name, grants);
+}
+
+function emitGrants(message: LocalizedText, name: string, grants: Grant[]): void {
+  emitText(`${ownText(message)}\n${renderUsers(new Map([[name, { grants }]]))}`);
+}
+
+function noSuchUser(name: string): UsageError {
+  return usageError(
+    { en: `There is no user ${name}`, zh: `没有用户 ${name}` },
+    { en: '`etcd-ops ui-user list` shows all users.', zh: '`etcd-ops ui-user list` 可列出所有用户。' },
   );
 }
 
@@ -105,16 +119,7 @@ async function newPassword(name: string): Promise<Pick<User, 'password' | 'passw
   return { password: await hashPassword(await askPassword(name)), passwordChangedAt: new Date().toISOString() };
 }
 
-function grantOf({ role, label, secrets }: UiUserOptions): Grant {
-  const clusters = labelsOf(label);
-  return {
-    role,
-    ...(Object.keys(clusters).length === 0 ? {} : { clusters }),
-    ...(secrets ? { secrets } : {}),
-  };
-}
-
-function renderUsers(users: ReadonlyMap<string, User>): string {
+function renderUsers(users: ReadonlyMap<string, Pick<User, 'grants'>>): string {
   if (users.size === 0) return ownText({ en: 'There are no users.', zh: '没有用户。' });
   const rows = [...users].flatMap(([name, { grants }]) =>
     grants.map(({ role, clusters = {}, secrets }) => [
@@ -123,7 +128,9 @@ function renderUsers(users: ReadonlyMap<string, User>): string {
       Object.entries(clusters)
         .map((label) => label.join('='))
         .join(',') || ownText({ en: 'all', zh: '全部' }),
-      ownText(secrets === true || role === 'admin' ? { en: 'yes', zh: '是' } : { en: 'no', zh: '否' }),
+      ownText(
+        (secrets === true && role !== 'viewer') || role === 'admin' ? { en: 'yes', zh: '是' } : { en: 'no', zh: '否' },
+      ),
     ]),
   );
   const headings = [
@@ -133,10 +140,6 @@ function renderUsers(users: ReadonlyMap<string, User>): string {
     { en: 'secrets', zh: 'Secret' },
   ];
   return renderTable(headings.map(ownText), rows);
-}
-
-function usageError(message: LocalizedText, remedy: LocalizedText): UsageError {
-  return new UsageError([{ message, remedy }]);
 }
 
 /** Prompts twice on a terminal, without echo. Otherwise it reads standard input, without a byte order mark and the final line break. */

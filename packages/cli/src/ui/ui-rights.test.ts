@@ -27,8 +27,19 @@ test('ui-user gives exactly the named rights, and changes only the named user', 
     ...admin,
     grants: [{ role: 'reader', secrets: true }],
   });
-  const grants = [{ role: 'viewer', clusters: { env: 'test', team: 'shop' } }];
-  expect(await run('role ada --label env=test --label team=shop')).toEqual({ ...admin, grants });
+  const grantAfter = async (flags: string) => (await run(`role ada ${flags}`))?.grants;
+  const limited = { role: 'reader', secrets: true, clusters: { env: 'test', team: 'shop' } };
+  expect(await grantAfter('--label env=test --label team=shop')).toEqual([limited]);
+  expect(await grantAfter('--role operator')).toEqual([{ ...limited, role: 'operator' }]);
+  const moved = { role: 'operator', clusters: { env: 'prod', team: 'shop' } };
+  expect(await grantAfter('--label env=prod --no-secrets')).toEqual([moved]);
+  expect(await grantAfter('--remove-label team')).toEqual([{ ...moved, clusters: { env: 'prod' } }]);
+  await expect(grantAfter('--remove-label team')).rejects.toThrow('has no label with the key team');
+  await expect(grantAfter('--remove-label env')).rejects.toThrow('would have access to all clusters');
+  await expect(run('add new --role reader')).rejects.toThrow('would have access to all clusters');
+  await expect(grantAfter('--all-clusters --label env=test')).rejects.toThrow('--all-clusters');
+  const grants = [{ role: 'operator' }];
+  expect(await grantAfter('--all-clusters')).toEqual(grants);
 
   const typed = Object.assign(Readable.from(['four random words\n']), { fd: 0 });
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(typed as typeof process.stdin);

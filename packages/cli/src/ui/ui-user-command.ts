@@ -30,19 +30,19 @@ export const uiUserCommand = defineCommand({
         argument: '<name>',
         summary: { en: 'add a user', zh: '添加用户' },
         about: {
-          en: 'Adds a user, and prompts for the password. The role viewer cannot see values, reader can see values, operator can also start tasks and write keys, and admin can do everything.',
-          zh: '添加用户并询问密码。viewer 看不到 value，reader 可以查看，operator 还可执行任务和写入 key，admin 拥有全部权限。',
+          en: 'Adds a user for the clusters that --label or --all-clusters selects, and prompts for the password. The role viewer cannot see values, reader can see values, operator can also start tasks and write keys, and admin can do everything.',
+          zh: '添加用户并询问密码，需用 --label 或 --all-clusters 选择集群。viewer 看不到 value，reader 可以查看，operator 还可执行任务和写入 key，admin 拥有全部权限。',
         },
-        flags: ['role', 'label', 'secrets', 'usersFile'],
+        flags: ['role', 'label', 'allClusters', 'secrets', 'usersFile'],
       },
       role: {
         argument: '<name>',
         summary: { en: 'change what a user may do', zh: '更改用户的权限' },
         about: {
-          en: 'Changes the role of a user, for all clusters or for the clusters with a label.',
-          zh: '更改用户的角色，可针对全部集群或带有某个标签的集群。',
+          en: 'Changes the role of a user, the clusters to which it applies, or the access to Secrets. Whatever no flag names stays as it is, including other labels.',
+          zh: '更改用户的角色、角色适用的集群或 Secret 权限。参数未涉及的内容保持不变，其他标签也不变。',
         },
-        flags: ['role', 'label', 'secrets', 'usersFile'],
+        flags: ['role', 'label', 'removeLabel', 'allClusters', 'secrets', 'usersFile'],
       },
       password: {
         argument: '<name>',
@@ -67,7 +67,7 @@ export const uiUserCommand = defineCommand({
     },
   },
   examples: [
-    { command: 'etcd-ops ui-user add ada --role admin', en: 'the first user', zh: '第一个用户' },
+    { command: 'etcd-ops ui-user add ada --role admin --all-clusters', en: 'the first user', zh: '第一个用户' },
     {
       command: 'etcd-ops ui-user role lin --role operator --label env=staging',
       en: 'change the role, for some clusters only',
@@ -80,7 +80,10 @@ export const uiUserCommand = defineCommand({
   uses: ({ options, words: [action] }) => ({
     writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),
   }),
-  flagScopes: [{ options: ['role', 'label', 'secrets'], actions: ['add', 'role'] }],
+  flagScopes: [
+    { options: ['role', 'label', 'allClusters', 'secrets'], actions: ['add', 'role'] },
+    { options: ['removeLabel'], actions: ['role'] },
+  ],
   exitCodes: [8],
   run: async (options, action, [name]) => {
     const { runUiUser } = await import('./run-ui-user.ts');

@@ -57,7 +57,7 @@ describe('the optional features in etcd-ops-snapshot.service', skipFor(missingFo
     ]);
     await host.shell(`cd /etc/etcd-ops
       printf '%s\\n' 'listen: 0.0.0.0:${gateway.port}' 'tls: { certFile: console-tls.pem, keyFile: console-tls.key }' >access.yaml
-      echo '${PASSWORD}' | etcd-ops ui-user add ada --role admin
+      echo '${PASSWORD}' | etcd-ops ui-user add ada --role admin --all-clusters
       touch /usr/bin/sudo
       chown etcd-ops users.json console-tls.key /var/lib/etcd-ops
       printf '%s\\n' 'ui: true' 'ui-access-file: /etc/etcd-ops/access.yaml' 'notify-command: [notify]' 'notify-interval: 1s' \\
@@ -86,7 +86,7 @@ describe('the optional features in etcd-ops-snapshot.service', skipFor(missingFo
   test('the console listens on all addresses, and knows a user that root adds later', async () => {
     expect(await eventually(() => signIn('ada'))).toBe(200);
     expect(await signIn('bob')).toBe(401);
-    await host.shell(`cd /etc/etcd-ops && echo '${PASSWORD}' | etcd-ops ui-user add bob --role viewer`);
+    await host.shell(`cd /etc/etcd-ops && echo '${PASSWORD}' | etcd-ops ui-user add bob --role viewer --all-clusters`);
     expect(await signIn('bob')).toBe(200);
   });
 
