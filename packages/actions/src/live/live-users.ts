@@ -12,6 +12,12 @@ type Auth = Etcd3['auth'];
 
 const NEEDS = 'the root role';
 const ZERO_BYTE = Buffer.alloc(1);
+/** The errors that a user's input can cause. Source: `api/v3rpc/rpctypes/error.go` of etcd. */
+const REFUSALS = [
+  ['NAME_TAKEN', /(?:user|role) name already exists/],
+  ['NAME_UNKNOWN', /(?:user|role) name not found|is not granted to the (?:user|role)/],
+  ['ROOT_NEEDED', /invalid auth management/],
+] as const;
 
 /** Lists and changes the users and roles of a running cluster. */
 export class UserAdmin {
@@ -44,10 +50,15 @@ export class UserAdmin {
 
   async act(action: Action): Promise<void> {
     if (!this.#etcd.canWrite) throw new LiveChangeError('WRITES_OFF');
-    await this.#etcd.call(action.action, async ({ auth }, options) => await applyTo(auth, action, options), {
-      writes: true,
-      needs: NEEDS,
-    });
+    try {
+      await this.#etcd.call(action.action, async ({ auth }, options) => await applyTo(auth, action, options), {
+        writes: true,
+        needs: NEEDS,
+      });
+    } catch (error) {
+      const [code] = REFUSALS.find(([, message]) => message.test(String(error))) ?? [];
+      throw code === undefined ? error : new LiveChangeError(code);
+    }
   }
 
   /** Returns whether authentication is enabled, or undefined if that cannot be determined. */

@@ -6,7 +6,9 @@ import {
   liveUsersSchema,
   liveWatchQuerySchema,
   userActionSchema,
+  type LivePermission,
 } from '@etcd-ops/actions/live/schemas';
+import { keyBytes } from '@etcd-ops/core';
 import { problemSchema } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
@@ -14,6 +16,7 @@ import { clusterAnswer } from './answers.ts';
 import { sendEvents } from './event-stream.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { valuesInChanges } from './seen-values.ts';
+import { HttpProblem } from './refusal.ts';
 
 const EVENTS = {
   description:
@@ -86,12 +89,22 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       },
       async (request) => {
         const { params, body } = request;
-        const { password: _password, ...facts } = { password: undefined, ...body };
-        request.auditFacts = facts;
+        // A restorer of version 0.11 rejects the field `allKeys`.
+        const { allKeys, ...action } = { allKeys: undefined, ...body };
+        const { password: _password, end, ...facts } = { password: undefined, end: '', ...action };
+        const isForAll = 'kind' in action && coversAllKeys(action);
+        request.auditFacts = { ...facts, ...(end !== '' && { end }), ...(isForAll && { kind: 'all' }) };
+        if (action.action === 'permit' && isForAll && allKeys !== true) throw new HttpProblem('ALL_KEYS_UNCONFIRMED');
         const { users } = liveIn(clusters, params);
-        await users.act(body);
+        await users.act(action);
         return await users.list();
       },
     );
   };
+}
+
+/** A range without an end covers all keys if it begins at the lowest key, which is a zero byte. */
+function coversAllKeys({ key, kind, end }: Omit<LivePermission, 'access'>): boolean {
+  const isOpen = (bound: string): boolean => bound === '' || keyBytes(bound).equals(Buffer.alloc(1));
+  return kind === 'prefix' ? key === '' : kind === 'range' && isOpen(key) && isOpen(end);
 }

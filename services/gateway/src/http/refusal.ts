@@ -2,6 +2,7 @@ import { isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import type { FailureTexts } from '@etcd-ops/texts/failures';
 import type { Right } from '@etcd-ops/http-api';
 import { ACCESS_REFUSALS } from './access-refusals.ts';
+import { USER_REFUSALS } from './user-refusals.ts';
 
 interface RefusalFacts extends FailureTexts {
   status: number;
@@ -10,6 +11,7 @@ interface RefusalFacts extends FailureTexts {
 /** The errors of the HTTP server itself. All other errors use the codes of the command line. */
 const REFUSALS = {
   ...ACCESS_REFUSALS,
+  ...USER_REFUSALS,
   LINK_NEEDED: {
     status: 401,
     message: { en: 'This browser has no access yet', zh: '此浏览器尚无访问权限' },

@@ -74,7 +74,12 @@ export const userActionSchema = z.discriminatedUnion('action', [
   z.strictObject({ action: z.literal('take-role'), user: nameSchema, role: nameSchema }),
   z.strictObject({ action: z.literal('add-role'), role: nameSchema }),
   z.strictObject({ action: z.literal('delete-role'), role: nameSchema }),
-  permissionSchema.extend({ action: z.literal('permit'), role: nameSchema, access: accessSchema }),
+  permissionSchema.extend({
+    action: z.literal('permit'),
+    role: nameSchema,
+    access: accessSchema,
+    allKeys: z.literal(true).exactOptional().describe('Required for a permission that covers all keys'),
+  }),
   permissionSchema.extend({ action: z.literal('forbid'), role: nameSchema }),
 ]);
 export type UserAction = z.input<typeof userActionSchema>;

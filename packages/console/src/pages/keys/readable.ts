@@ -3,7 +3,11 @@ const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** Makes invisible characters visible, so that a name or value cannot be disguised as another one. */
 export function readable(text: string): string {
-  return text.replaceAll(HIDDEN, (mark) => `⟨U+${mark.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}⟩`);
+  return text.replaceAll(HIDDEN, markOf);
+}
+
+function markOf(character: string): string {
+  return `⟨U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}⟩`;
 }
 
 const ALL_BYTES = /^(?:\\x[0-9a-f]{2})+$/i;
@@ -37,4 +41,9 @@ function characterOf(digits: string): string {
 export function lastNameOf(key: string): string {
   const name = readableKey(key);
   return name.split('/').findLast((part) => part !== '') ?? name;
+}
+
+/** Formats the name of a user or role. It also marks the spaces that a page would not show, so that `bob ` differs from `bob`. */
+export function readableName(name: string): string {
+  return readable(name).replaceAll(/^ | $| (?= )|[^\S ]/g, markOf);
 }

@@ -1,6 +1,6 @@
 import type { LivePermission, LiveUsers } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
-import { readableKey } from '../keys/readable.ts';
+import { readableKey, readableName } from '../keys/readable.ts';
 import { Form } from '../parts/form.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import type { ActProps } from './act-props.ts';
@@ -28,13 +28,7 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
           </table>
         </div>
       )}
-      <Form
-        className="inline-form"
-        onSubmit={() => {
-          act({ action: 'add-role', role: name });
-          setName('');
-        }}
-      >
+      <Form className="inline-form" onSubmit={() => act({ action: 'add-role', role: name }, () => setName(''))}>
         <Field label={texts.name} value={name} onChange={setName} />
         <button type="submit" className="button" disabled={isDisabled || name === ''}>
           {texts.newRole}
@@ -51,7 +45,7 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
   const texts = useAdminTexts();
   return (
     <tr>
-      <th scope="row">{role.name}</th>
+      <th scope="row">{readableName(role.name)}</th>
       <td>
         {role.permissions.map((permission) => {
           const { access, key, kind, end } = permission;
@@ -62,7 +56,7 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
               <button
                 type="button"
                 disabled={isDisabled}
-                aria-label={texts.takeNamed(description, role.name)}
+                aria-label={texts.takeNamed(description, readableName(role.name))}
                 onClick={() => act({ action: 'forbid', role: role.name, key, kind, end })}
               >
                 ×
@@ -76,7 +70,7 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
           type="button"
           className="button"
           disabled={isDisabled}
-          aria-label={texts.removeNamed(role.name)}
+          aria-label={texts.removeNamed(readableName(role.name))}
           onClick={() => act({ action: 'delete-role', role: role.name })}
         >
           {texts.remove}…
@@ -87,7 +81,7 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
 }
 
 function describePermission({ access, key, kind, end }: LivePermission, texts: AdminTexts): string {
-  const what = kind === 'prefix' && key === '' ? texts.everything : `${texts.kinds[kind]} ${readableKey(key)}`;
+  const what = kind === 'prefix' && key === '' ? texts.kinds.all : `${texts.kinds[kind]} ${readableKey(key)}`;
   return `${texts.accessOf[access]}: ${what}${kind === 'range' ? ` ${texts.upTo(readableKey(end))}` : ''}`;
 }
 
@@ -95,19 +89,22 @@ function GrantPermissionForm({ roles, isDisabled, act }: ActProps & { roles: rea
   const texts = useAdminTexts();
   const [chosen, setRole] = useState('');
   const [access, setAccess] = useState<LivePermission['access']>('Read');
-  const [kind, setKind] = useState<'prefix' | 'key'>('prefix');
+  const [kind, setKind] = useState<'prefix' | 'key' | 'all'>('prefix');
   const [key, setKey] = useState('');
   // The first role is used until one is chosen, or if the chosen one has been deleted.
   const role = roles.includes(chosen) ? chosen : roles[0]!;
+  const submit = (): void => {
+    if (kind === 'all') act({ action: 'permit', role, access, kind: 'prefix', key: '', allKeys: true });
+    else act({ action: 'permit', role, access, kind, key }, () => setKey(''));
+  };
   return (
-    <Form
-      className="inline-form"
-      onSubmit={() => {
-        act({ action: 'permit', role, access, kind, key });
-        setKey('');
-      }}
-    >
-      <Select label={texts.role} value={role} choices={roles.map((one) => [one, one])} onChoose={setRole} />
+    <Form className="inline-form" onSubmit={submit}>
+      <Select
+        label={texts.role}
+        value={role}
+        choices={roles.map((one) => [one, readableName(one)])}
+        onChoose={setRole}
+      />
       <Select
         label={texts.permissions}
         value={access}
@@ -117,11 +114,11 @@ function GrantPermissionForm({ roles, isDisabled, act }: ActProps & { roles: rea
       <Select
         label={texts.whichKeys}
         value={kind}
-        choices={(['prefix', 'key'] as const).map((one) => [one, texts.kinds[one]])}
+        choices={(['prefix', 'key', 'all'] as const).map((one) => [one, texts.kinds[one]])}
         onChoose={setKind}
       />
-      <Field label={texts.key} value={key} hint={kind === 'prefix' ? texts.everything : ''} onChange={setKey} />
-      <button type="submit" className="button" disabled={isDisabled || (kind === 'key' && key === '')}>
+      {kind !== 'all' && <Field label={texts.key} value={key} onChange={setKey} />}
+      <button type="submit" className="button" disabled={isDisabled || (kind !== 'all' && key === '')}>
         {texts.permit}
       </button>
     </Form>

@@ -5,6 +5,7 @@ import { ask } from '../base/api.ts';
 import type { ClusterRoute } from '../base/route.ts';
 import { usePresent } from '../base/use-present.ts';
 import { Asked } from '../cluster/health.tsx';
+import { readableName } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { Prose } from '../parts/prose.tsx';
@@ -18,30 +19,34 @@ import { TypedDialog } from './typed-dialog.tsx';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 
+type ConfirmedAction = Extract<UserAction, { action: 'delete-user' | 'delete-role' | 'permit' }>;
+
 /** The page that manages etcd's own users and roles, not those of the console. */
 export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
   const path = livePath(route.cluster, '/users');
   const queries = useQueryClient();
   const acting = useActing();
-  const [pendingRemoval, setPendingRemoval] = useState<UserAction & { action: 'delete-user' | 'delete-role' }>();
+  const [pending, setPending] = useState<ConfirmedAction>();
   const { data, error, refetch, dataUpdatedAt } = usePresent({
     queryKey: ['live-users', path],
     queryFn: async () => await ask<LiveUsers>(path),
   });
-  const sendAction = (action: UserAction): void => {
-    // The response is the new list of users and roles, so it replaces the cached one.
-    void acting.run(async () => queries.setQueryData(['live-users', path], await ask<LiveUsers>(path, {}, action)));
+  const sendAction: ActProps['act'] = (action, onDone) => {
+    void acting.run(async () => {
+      // The response is the new list of users and roles, so it replaces the cached one.
+      queries.setQueryData(['live-users', path], await ask<LiveUsers>(path, {}, action));
+      onDone?.();
+    });
   };
-  // Deleting a user or a role cannot be undone here, so the user must first confirm by typing its name.
-  const act = (action: UserAction): void => {
-    if (action.action === 'delete-user' || action.action === 'delete-role') setPendingRemoval(action);
-    else sendAction(action);
+  // A deletion cannot be undone here, and a grant of all keys exposes everything. The user must first confirm them by typing the name.
+  const act: ActProps['act'] = (action, onDone) => {
+    if (action.action === 'delete-user' || action.action === 'delete-role') setPending(action);
+    else if (action.action === 'permit' && action.allKeys === true) setPending(action);
+    else sendAction(action, onDone);
   };
   if (data === undefined) return <PendingPage title={texts.usersTitle} error={error} onRetry={() => void refetch()} />;
   const isDisabled = !canWrite || acting.isBusy;
-  const removedName =
-    pendingRemoval === undefined ? '' : 'user' in pendingRemoval ? pendingRemoval.user : pendingRemoval.role;
   return (
     <main className="page">
       <h1>{texts.usersTitle}</h1>
@@ -52,22 +57,48 @@ export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: 
       )}
       <Asked atMs={dataUpdatedAt} />
       {!canWrite && <NoWrites cluster={route.cluster} />}
-      {acting.error !== undefined && <Failure error={acting.error} />}
+      {acting.error !== undefined && (
+        <div ref={scrollIntoView}>
+          <Failure error={acting.error} />
+        </div>
+      )}
       <UserTable data={data} isDisabled={isDisabled} act={act} />
       <RoleTable roles={data.roles} isDisabled={isDisabled} act={act} />
-      {pendingRemoval !== undefined && (
-        <TypedDialog
-          title={texts.removeNamed(removedName)}
-          label={texts.confirmName(removedName)}
-          wanted={removedName}
-          action={texts.remove}
-          onConfirm={() => sendAction(pendingRemoval)}
-          onEnd={() => setPendingRemoval(undefined)}
-        >
-          {null}
-        </TypedDialog>
+      {pending !== undefined && (
+        <Confirmation action={pending} onConfirm={() => sendAction(pending)} onEnd={() => setPending(undefined)} />
       )}
     </main>
+  );
+}
+
+/** The form that has failed may be far below its error. */
+function scrollIntoView(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'center' });
+}
+
+function Confirmation({
+  action,
+  ...props
+}: {
+  action: ConfirmedAction;
+  onConfirm: () => void;
+  onEnd: () => void;
+}): ReactNode {
+  const texts = useAdminTexts();
+  const name = 'user' in action ? action.user : action.role;
+  // The spaces around a name need not be typed, because the label cannot show them.
+  const wanted = readableName(name.trim() || name);
+  const isGrant = action.action === 'permit';
+  return (
+    <TypedDialog
+      {...props}
+      title={(isGrant ? texts.grantAllTitle : texts.removeNamed)(readableName(name))}
+      label={texts.confirmName(wanted)}
+      wanted={wanted}
+      action={isGrant ? texts.permit : texts.remove}
+    >
+      {isGrant && <p>{texts.grantAllWhy(texts.accessOf[action.access])}</p>}
+    </TypedDialog>
   );
 }
 
@@ -106,15 +137,15 @@ function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: re
   const grantableRoles = roles.filter((role) => !user.roles.includes(role));
   return (
     <tr>
-      <th scope="row">{user.name}</th>
+      <th scope="row">{readableName(user.name)}</th>
       <td>
         {user.roles.map((role) => (
           <span key={role} className="tag">
-            {role}
+            {readableName(role)}
             <button
               type="button"
               disabled={isDisabled}
-              aria-label={texts.takeNamed(role, user.name)}
+              aria-label={texts.takeNamed(readableName(role), readableName(user.name))}
               onClick={() => act({ action: 'take-role', user: user.name, role })}
             >
               ×
@@ -130,7 +161,7 @@ function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: re
           type="button"
           className="button"
           disabled={isDisabled}
-          aria-label={texts.removeNamed(user.name)}
+          aria-label={texts.removeNamed(readableName(user.name))}
           onClick={() => act({ action: 'delete-user', user: user.name })}
         >
           {texts.remove}…
@@ -156,14 +187,16 @@ function GiveRole({ user, roles, isDisabled, act }: ActProps & { user: string; r
       }}
     >
       <select
-        aria-label={`${texts.giveRole}: ${user}`}
+        aria-label={`${texts.giveRole}: ${readableName(user)}`}
         value={role}
         disabled={isDisabled}
         onChange={({ target }) => setChosen(target.value)}
       >
         <option value="">{texts.giveRole}</option>
         {roles.map((one) => (
-          <option key={one}>{one}</option>
+          <option key={one} value={one}>
+            {readableName(one)}
+          </option>
         ))}
       </select>
       {role !== '' && (
@@ -181,8 +214,10 @@ function NewUser({ isDisabled, act }: ActProps): ReactNode {
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
   const send = (action: 'add-user' | 'set-password'): void => {
-    act({ action, user, password });
-    setPassword('');
+    act({ action, user, password }, () => {
+      setUser('');
+      setPassword('');
+    });
   };
   return (
     <Form className="inline-form" onSubmit={() => send('add-user')}>
