@@ -24,6 +24,10 @@ export const sessionQuerySchema = z.object({
     .describe(
       'The cluster whose permissions are listed. If no cluster is given, every permission that the user has for at least one cluster is listed',
     ),
+  renew: z
+    .enum(['true', 'false'])
+    .exactOptional()
+    .describe('With `false`, the request does not restart the idle timeout'),
 });
 
 export const sessionSchema = z.object({
@@ -36,6 +40,9 @@ export const sessionSchema = z.object({
   ways: z.array(z.enum(['link', 'password', 'oidc'])).describe('The available sign-in methods'),
   provider: z.string().exactOptional().describe('Name of the OpenID Connect provider'),
   endsAt: timeSchema.exactOptional().describe('The latest time at which the session ends'),
+  idleSeconds: z.number().exactOptional().describe('The session also ends after this time without a request'),
+  isLimited: z.literal(true).exactOptional().describe("The user's roles apply only to clusters with certain labels"),
+  rolesDigest: z.string().exactOptional().describe("Changes when the user's roles or their labels change"),
   commandPrefix: z.string().exactOptional().describe('The prefix that replaces `etcd-ops` in suggested commands'),
   savedFlags: z
     .object({

@@ -47,6 +47,13 @@ export const auditPageSchema = z.object({
           .describe('Details such as key names and counts, but never values'),
         ...seenShape,
         outcome: z.string().describe('`ok`, or an error code'),
+        problem: z
+          .object({
+            isRefusal: z.boolean().describe('The request was not accepted, as opposed to a failure'),
+            text: z.string(),
+          })
+          .exactOptional()
+          .describe('The meaning of the error code, in the language of the request'),
         address: z.string(),
       }),
     )

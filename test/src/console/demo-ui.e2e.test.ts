@@ -128,9 +128,9 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
 
     await page.getByRole('link', { name: 'etcd-ops' }).click();
     await page.getByRole('link', { name: 'Audit' }).click();
-    await page.getByRole('row', { name: /Undeleted keys.*Keys written 33.*Done/ }).waitFor();
-    await page.getByRole('row', { name: /Undeleted keys.*Started/ }).waitFor();
-    await page.getByRole('row', { name: /by link.*Opened a link/ }).waitFor();
+    await page.getByRole('row', { name: /Undelete keys.*Keys written 33.*Done/ }).waitFor();
+    await page.getByRole('row', { name: /Undelete keys.*Started/ }).waitFor();
+    await page.getByRole('row', { name: /by link.*Open a link/ }).waitFor();
     await checkPage(page, 'demo-audit');
     await imageForManual(page, 'audit', 420);
     await page.getByRole('link', { name: 'Tasks' }).click();

@@ -1,5 +1,6 @@
 import type { Cluster, Moment, Timeline } from '@etcd-ops/http-api';
 import { Suspense, useRef, type ReactNode } from 'react';
+import { NoAccess, useIsHidden } from './access/no-access.tsx';
 import { useSession } from './access/session.ts';
 import { ApiProblem } from './base/api.ts';
 import { go, useRoute, type ClusterRoute, type Page, type Route } from './base/route.ts';
@@ -62,6 +63,8 @@ export function App(): ReactNode {
 
 function PagesOfClusters({ route }: { route: Route }): ReactNode {
   const { data: clusters, error, refetch } = useClusters();
+  const isHidden = useIsHidden(route.cluster);
+  if (isHidden) return <FleetPages page="fleet" hidden={route.cluster} />;
   if (clusters === undefined) return <PendingPage title="etcd-ops" error={error} onRetry={() => void refetch()} />;
   const isFleet = clusters.length === 0 || clusters.some(({ source }) => source === 'fleet');
   const cluster = route.cluster ?? (isFleet ? undefined : clusters[0]?.name);
@@ -121,7 +124,8 @@ function canRestoreFrom(source: Cluster['source'] | undefined): boolean {
   return source === 'fleet' || source === 'repository';
 }
 
-function FleetPages({ page }: { page: Page }): ReactNode {
+/** @param hidden The cluster that the URL names, if the user has no access to it. */
+function FleetPages({ page, hidden }: { page: Page; hidden?: string | undefined }): ReactNode {
   const dialog = useRef<HTMLDialogElement>(null);
   const showShortcuts = (): void => dialog.current?.showModal();
   useShortcuts({ '?': showShortcuts });
@@ -135,7 +139,15 @@ function FleetPages({ page }: { page: Page }): ReactNode {
       />
       <Suspense fallback={<PendingPage title="etcd-ops" error={null} />}>
         <ErrorBoundary isPage>
-          {page === 'tasks' ? <TasksPage /> : page === 'audit' ? <AuditPage /> : <FleetPage />}
+          {page === 'tasks' ? (
+            <TasksPage />
+          ) : page === 'audit' ? (
+            <AuditPage />
+          ) : hidden === undefined ? (
+            <FleetPage />
+          ) : (
+            <NoAccess cluster={hidden} />
+          )}
         </ErrorBoundary>
       </Suspense>
       <ShortcutList dialog={dialog} isFleet canRestore />

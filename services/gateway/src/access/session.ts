@@ -14,7 +14,12 @@ export interface Session {
   /** Aborts when the session ends, because it expired, its user signed out, or the user's permissions changed. */
   ended: AbortSignal;
   endsAtMs?: number;
+  idleMs?: number;
+  rolesDigest?: string;
 }
+
+/** No cluster has an empty name, so this one has no labels. Only a role for all clusters applies to it. */
+export const ANY_CLUSTER = '';
 
 /** The `Session` value of a request whose sender is not signed in. */
 export const ANONYMOUS: Session = {

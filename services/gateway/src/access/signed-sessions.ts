@@ -113,7 +113,7 @@ export class SignedSessions implements Disposable {
     if (known !== undefined && isDeepStrictEqual(known.grants, grants)) return known;
     known?.stop.abort();
     const stop = new AbortController();
-    const { labelsOf, lifetimeMs } = this.#options;
+    const { labelsOf, lifetimeMs, idleMs } = this.#options;
     const labels = (cluster: string | undefined): Labels | undefined =>
       cluster === undefined ? undefined : (labelsOf(cluster) ?? {});
     const session: Session = {
@@ -122,6 +122,8 @@ export class SignedSessions implements Disposable {
       roleFor: (cluster) => highestRole(grants, labels(cluster)),
       ended: stop.signal,
       endsAtMs: claims.beganMs + lifetimeMs,
+      idleMs,
+      rolesDigest: createHash('sha256').update(JSON.stringify(grants)).digest('base64url').slice(0, 16),
     };
     const live = { session, claims, grants, stop };
     this.#live.set(claims.id, live);

@@ -6,6 +6,8 @@ import { answer } from './answers.ts';
 import { matchesFilter } from './audit-filter.ts';
 import type { AuditLine } from './audit.ts';
 import { clusterScope } from './cluster-scope.ts';
+import { describeOutcome } from './audit-outcome.ts';
+import { languageOf } from './problems.ts';
 
 const PAGE_SIZE = 100;
 const RECENT_MAX = 1_000;
@@ -65,7 +67,8 @@ export function auditRoutes(trail: AuditTrail): FastifyPluginAsyncZod {
           const permitted = page.actions.filter(({ cluster }) => cluster === undefined || scope.has(cluster));
           actions.push(...permitted.filter((action) => matchesFilter(action, filter)));
         } while (page.next !== undefined && actions.length < PAGE_SIZE && monotonicMs() < endsMs);
-        return { ...page, actions };
+        const language = languageOf(request.headers['accept-language']);
+        return { ...page, actions: actions.map((one) => ({ ...one, ...describeOutcome(one.outcome, language) })) };
       },
     );
   };

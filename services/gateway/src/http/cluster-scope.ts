@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { ANY_CLUSTER } from '../access/session.ts';
 import type { FleetReports } from '../fleet/fleet-lines.ts';
 import { languageOf } from './problems.ts';
 import { accessOf } from './route-access.ts';
@@ -9,9 +10,6 @@ export interface ClusterScope {
   /** Returns the reports of a fleet without anything about other clusters. */
   narrow: (reports: FleetReports) => FleetReports;
 }
-
-/** No cluster has an empty name, so this one has no labels. Only a role for all clusters applies to it. */
-const ANY_CLUSTER = '';
 
 const HIDDEN_FILE = { en: 'The clusters file', zh: '集群配置文件' };
 const HIDDEN_REASON = {

@@ -1,7 +1,7 @@
 import { rightSchema, sessionQuerySchema, sessionSchema, type SessionFacts } from '@etcd-ops/http-api';
 import { shownPrefix } from '@etcd-ops/texts';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
-import { ANONYMOUS, type Session } from '../access/session.ts';
+import { ANONYMOUS, ANY_CLUSTER, type Session } from '../access/session.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
 import { answer } from './answers.ts';
 import type { Access } from './guard.ts';
@@ -9,7 +9,7 @@ import { clusterScope } from './cluster-scope.ts';
 
 /** Describes the user, the available `ways` to sign in, and the user's permissions, optionally for one cluster. */
 export function describeSession(session: Session, ways: Access['ways'], cluster?: string): SessionFacts {
-  const { user, endsAtMs } = session;
+  const { user, endsAtMs, idleMs, rolesDigest } = session;
   return {
     isSignedIn: session !== ANONYMOUS,
     ...ways,
@@ -17,6 +17,9 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
     ...(session !== ANONYMOUS && shownPrefix() !== '' && { commandPrefix: shownPrefix() }),
     ...(user === undefined ? {} : { user }),
     ...(endsAtMs === undefined ? {} : { endsAt: new Date(endsAtMs).toISOString() }),
+    ...(rolesDigest === undefined ? {} : { rolesDigest }),
+    ...(idleMs === undefined ? {} : { idleSeconds: idleMs / 1_000 }),
+    ...(session !== ANONYMOUS && !session.can('see', ANY_CLUSTER) && { isLimited: true }),
   };
 }
 
@@ -43,7 +46,7 @@ export function sessionRoutes(
       async (request) => {
         const { session, query } = request;
         // Prefetch the clusters' status reports. The page requests them next, and listing a thousand clusters is slow.
-        if (session !== ANONYMOUS) lines?.read().catch(() => undefined);
+        if (session !== ANONYMOUS && query.renew !== 'false') lines?.read().catch(() => undefined);
         const facts = {
           ...describeSession(session, ways, query.cluster),
           ...(savedFlags !== undefined && clusterScope(request).has(savedFlags.cluster) && { savedFlags }),

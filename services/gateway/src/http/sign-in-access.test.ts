@@ -159,3 +159,17 @@ test('the audit says why a provider could not be asked', async () => {
     { outcome: 'PROVIDER_FAILED', about: { reason: expect.stringContaining('ECONNREFUSED') as string } },
   ]);
 });
+
+test('asking whether a session has ended does not keep it alive', async () => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  await using server = await serve({ idle: 60_000 });
+  const headers = { cookie: cookieOf(await server.signIn()) };
+  const check = async () => await server.gateway.app.inject({ url: '/api/v1/session?renew=false', headers });
+  vi.advanceTimersByTime(40_000);
+  expect((await check()).json()).toMatchObject({ isSignedIn: true, idleSeconds: 60 });
+  expect((await check()).headers['set-cookie']).toBeUndefined();
+  expect((await server.ask('GET', headers)).headers['set-cookie']).toBeDefined();
+  vi.advanceTimersByTime(40_000);
+  expect((await check()).json()).toMatchObject({ isSignedIn: false });
+});

@@ -103,7 +103,9 @@ export class SignInAccess implements Access {
 
   async find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined> {
     const found = await this.#readSession(request);
-    if (found?.renewed !== undefined) this.#setSessionCookie(request, reply, found.renewed);
+    // Each tab asks regularly whether its session has ended, which must not keep the session alive.
+    const renews = (request.query as { renew?: string } | undefined)?.renew !== 'false';
+    if (renews && found?.renewed !== undefined) this.#setSessionCookie(request, reply, found.renewed);
     return found?.session;
   }
 

@@ -1,7 +1,7 @@
 import type { SessionFacts } from '@etcd-ops/http-api';
 import { withCommandPrefix, withoutSavedFlags } from '@etcd-ops/texts';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
-import { ask } from '../base/api.ts';
+import { ask, ROOT_PATH } from '../base/api.ts';
 import { forgetUnsaved, mayLeave } from '../base/unsaved.ts';
 
 const KEY = 'session';
@@ -22,10 +22,15 @@ export function useSession(cluster?: string): UseQueryResult<SessionFacts> {
 }
 
 export const SESSION_QUERIES = { queryKey: [KEY] };
+/** The key of the cached session without a cluster. */
+export const SESSION_KEY = [KEY, undefined];
+
+/** Notifies the other tabs of this console when the user signs out. */
+export const signOuts = new BroadcastChannel(`etcd-ops-sign-out ${ROOT_PATH}`);
 
 /** Returns the cached session without sending a request. */
 export function useKnownSession(): SessionFacts | undefined {
-  return useQueryClient().getQueryData<SessionFacts>([KEY, undefined]);
+  return useQueryClient().getQueryData<SessionFacts>(SESSION_KEY);
 }
 
 /** Rewrites the commands in a text for a shell in this deployment: with its command prefix, and without the flags that are saved there. */
@@ -38,10 +43,16 @@ export async function signIn(user: string, password: string): Promise<SessionFac
   return await ask<SessionFacts>(KEY, {}, { user, password });
 }
 
-/** Ends the session and reloads the page, so that none of its data stays in memory. */
+/** Ends the session and reloads all tabs, so that none of their data stays in memory. */
 export async function signOut(isEverywhere: boolean): Promise<void> {
   if (!mayLeave()) return;
   await ask(KEY, { everywhere: String(isEverywhere) }, undefined, 'DELETE');
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- A BroadcastChannel has no target origin.
+  signOuts.postMessage('signed out');
+  leaveSignedOut();
+}
+
+export function leaveSignedOut(): void {
   forgetUnsaved();
   location.hash = SIGNED_OUT;
   location.reload();

@@ -5,54 +5,51 @@ import { useRoute } from '../base/route.ts';
 import { forgetUnsaved } from '../base/unsaved.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
-import { returnToRoute, SESSION_QUERIES, SIGNED_OUT, signOut, useSession } from './session.ts';
+import { RemovablePages } from './removable-pages.tsx';
+import { returnToRoute, SESSION_KEY, SIGNED_OUT, signOut, useSession } from './session.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { useAccessTexts } from './texts.ts';
+import { useSessionCheck } from './use-session-check.ts';
 
-/** The longest delay that browser timers support. A timer with a longer delay fires immediately. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-/** Shows the pages to signed-in users. If the session ends later, a sign-in dialog covers the pages, which keep their state. */
+/** Shows the pages to signed-in users. If the session ends later, a sign-in dialog replaces the pages, which keep their state. */
 export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   const { data: session, error, refetch } = useSession();
   const queries = useQueryClient();
-  /** The user for whom the pages were loaded. It is empty for a session from the one-time link of `etcd-ops ui`. */
-  const [loadedUser, setLoadedUser] = useState<string>();
-  const { isSignedIn, user = '', endsAt } = session ?? {};
-  const hasProvider = session?.ways.includes('oidc') === true;
+  /** The session for which the pages were loaded. */
+  const [loaded, setLoaded] = useState<SessionFacts>();
+  // The pages may have data that the current user must not see.
+  const isOutdated =
+    loaded !== undefined &&
+    session?.isSignedIn === true &&
+    (session.user !== loaded.user || session.rolesDigest !== loaded.rolesDigest);
+  useSessionCheck(loaded?.user !== undefined);
   useEffect(() => {
-    if (isSignedIn !== true) return undefined;
-    if (loadedUser === undefined) {
+    if (session?.isSignedIn !== true) return;
+    if (loaded === undefined) {
       // After a sign-in at the OpenID Connect provider, go back to the page that the user had opened.
-      if (hasProvider) returnToRoute();
-      setLoadedUser(user);
+      if (session.ways.includes('oidc')) returnToRoute();
+      setLoaded(session);
     }
-    // Another user has signed in. Reload, so that none of the previous user's data stays on the page.
-    if (loadedUser !== undefined && loadedUser !== user) {
+    if (isOutdated) {
       forgetUnsaved();
       location.reload();
     }
-    // Check the session again one second after it expires.
-    if (endsAt === undefined) return undefined;
-    const timer = setTimeout(() => void refetch(), Math.min(Date.parse(endsAt) - Date.now() + 1_000, TIMER_MS_MAX));
-    return () => clearTimeout(timer);
-  }, [isSignedIn, user, endsAt, hasProvider, loadedUser, refetch]);
+  }, [session, loaded, isOutdated]);
 
   if (session === undefined) {
     return error === null ? null : <PendingPage title="etcd-ops" error={error} onRetry={() => void refetch()} />;
   }
   const onSignedIn = (next: SessionFacts): void => {
-    // The key that ends in `undefined` is that of the session without a cluster.
-    queries.setQueryData([...SESSION_QUERIES.queryKey, undefined], { ...session, ...next });
+    queries.setQueryData(SESSION_KEY, { ...session, ...next });
     // Repeat the requests that were refused while the user was signed out.
     void queries.invalidateQueries();
   };
-  if (loadedUser === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={onSignedIn} />;
-  if (session.isSignedIn && session.rights.length === 0) return <NoRole user={user} />;
+  if (loaded === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={onSignedIn} />;
+  if (session.isSignedIn && session.rights.length === 0) return <NoRole user={session.user ?? ''} />;
   return (
     <>
-      {children}
-      {!session.isSignedIn && <SessionOver session={session} user={loadedUser ?? ''} onDone={onSignedIn} />}
+      <RemovablePages isRemoved={!session.isSignedIn || isOutdated}>{children}</RemovablePages>
+      {!session.isSignedIn && <SessionOver session={session} user={loaded?.user ?? ''} onDone={onSignedIn} />}
     </>
   );
 }
@@ -84,7 +81,6 @@ function SessionOver({ session, user, onDone }: SignInProps & { user: string }):
   const texts = useAccessTexts();
   const dialog = useRef<HTMLDialogElement>(null);
   const title = useRef<HTMLHeadingElement>(null);
-  const queries = useQueryClient();
   const usesOneTimeLink = session.ways.includes('link');
   /** Opens the dialog. It may have to be reopened, because browsers always close a dialog when Escape is pressed twice. */
   const open = (): void => {
@@ -95,14 +91,8 @@ function SessionOver({ session, user, onDone }: SignInProps & { user: string }):
   useEffect(() => {
     const { current } = dialog;
     open();
-    // Refetch the session, because the user may have signed in again in another tab.
-    const refresh = (): void => void queries.invalidateQueries(SESSION_QUERIES);
-    addEventListener('focus', refresh);
-    return () => {
-      removeEventListener('focus', refresh);
-      current?.close();
-    };
-  }, [queries]);
+    return () => current?.close();
+  }, []);
   return (
     <dialog
       ref={dialog}

@@ -43,6 +43,9 @@ export interface Route {
   state?: string | undefined;
   /** On the keys page: a point in time at which most keys were missing. The page then searches for the deletion of those keys. */
   lost?: string | undefined;
+  /** On the audit page: the user and the cluster to filter by. */
+  user?: string | undefined;
+  of?: string | undefined;
 }
 
 const QUERY_PARAMETERS = [
@@ -58,6 +61,8 @@ const QUERY_PARAMETERS = [
   'find',
   'state',
   'lost',
+  'user',
+  'of',
 ] as const satisfies (keyof Route)[];
 
 export type ClusterRoute = Route & { cluster: string };

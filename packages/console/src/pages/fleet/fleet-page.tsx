@@ -1,5 +1,6 @@
 import { useEffect, useMemo, type ReactNode } from 'react';
-import { usePrefixedCommands } from '../access/session.ts';
+import { NoAccess } from '../access/no-access.tsx';
+import { useKnownSession, usePrefixedCommands } from '../access/session.ts';
 import { ApiProblem } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
 import { adjust, useRoute } from '../base/route.ts';
@@ -30,6 +31,9 @@ export function FleetPage(): ReactNode {
     document.title = `${texts.clusters} – etcd-ops`;
   }, [texts]);
   const clusters = useMemo(() => (data?.clusters ?? []).map((cluster) => toListed(cluster, isOld)), [data, isOld]);
+  const { isLimited, hasFleet } = useKnownSession() ?? {};
+  // Only the clusters of a fleet or daemon have labels.
+  if (isLimited === true && (hasFleet !== true || data?.clusters.length === 0)) return <NoAccess />;
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
   const { asOf, problems = [] } = data;
   const sharedByClusters = sharedProblems(clusters);

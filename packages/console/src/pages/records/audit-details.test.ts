@@ -19,12 +19,18 @@ test('an unknown field is shown under its own name, and the names of keys are ne
   ]);
 });
 
+const REFUSAL = { isRefusal: true, text: '' };
+
 test.for([
-  { outcome: 'ok', about: {}, shown: 'Done' },
-  { outcome: 'ok', about: { result: 'done' }, shown: 'Done' },
-  { outcome: 'ok', about: { result: 'begun' }, shown: 'Started' },
-  { outcome: 'ok', about: { result: 'changed' }, shown: 'Not written: the keys had changed' },
-  { outcome: 'PLAN_OUTDATED', about: { result: 'failed' }, shown: 'PLAN_OUTDATED' },
-])('the outcome $outcome with $about is shown as $shown', ({ outcome, about, shown }) => {
-  expect(auditOutcome(outcome, about, 'en')).toBe(shown);
+  { outcome: 'ok', about: {}, shown: 'fine Done' },
+  { outcome: 'ok', about: { result: 'done' }, shown: 'fine Done' },
+  { outcome: 'ok', about: { result: 'begun' }, shown: 'unknown Started' },
+  { outcome: 'ok', about: { result: 'partial' }, shown: 'look Partly done' },
+  { outcome: 'ok', about: { result: 'changed' }, shown: 'look Not written: the keys had changed' },
+  { outcome: 'PLAN_OUTDATED', problem: REFUSAL, about: {}, shown: 'look Refused' },
+  { outcome: 'PLAN_OUTDATED', problem: REFUSAL, about: { result: 'failed' }, shown: 'bad Failed' },
+  { outcome: 'STORE_FAILED', about: {}, shown: 'bad Failed' },
+])('the outcome $outcome with $about is shown as $shown', ({ shown, ...line }) => {
+  const { level, word } = auditOutcome(line, 'en');
+  expect(`${level} ${word}`).toBe(shown);
 });

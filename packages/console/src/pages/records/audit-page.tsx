@@ -1,50 +1,64 @@
 import type { AuditPage as Page } from '@etcd-ops/http-api';
 import { useInfiniteQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useEffect, useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { usePreferences, useTexts } from '../base/preferences.ts';
-import { shortTime } from '../base/times.ts';
-import { readable } from '../keys/readable.ts';
-import { Failure, PendingPage } from '../parts/failure.tsx';
+import { useTexts } from '../base/preferences.ts';
+import { go, useRoute, type Route } from '../base/route.ts';
+import { Field } from '../live/field.tsx';
+import { Failure, Waiting } from '../parts/failure.tsx';
+import { Form } from '../parts/form.tsx';
 import { TableHead } from '../parts/table-head.tsx';
-import { auditDetails, auditOutcome } from './audit-details.ts';
-import { useRecordTexts } from './record-texts.ts';
+import { AuditRow } from './audit-row.tsx';
+import { useAuditTexts } from './audit-texts.ts';
+
+/** The page keeps looking through older entries until it has this many, because one response covers only a second of searching. */
+const AUTO_FETCH_ENTRIES = 20;
 
 export function AuditPage(): ReactNode {
-  const texts = useRecordTexts();
+  const texts = useAuditTexts();
   const common = useTexts();
+  const route = useRoute();
+  const filter = { user: route.user, cluster: route.of, key: route.key };
   const { data, error, refetch, hasNextPage, isFetching, fetchNextPage } = useInfiniteQuery({
-    queryKey: ['audit'],
-    queryFn: async ({ pageParam: before }) => await ask<Page>('audit', { before }),
+    queryKey: ['audit', filter],
+    queryFn: async ({ pageParam: before }) => await ask<Page>('audit', { ...filter, before }),
     initialPageParam: undefined as number | undefined,
     getNextPageParam: ({ next }) => next,
     gcTime: 0,
   });
   document.title = `${common.audit} – etcd-ops`;
-  if (data === undefined) return <PendingPage title={common.audit} error={error} onRetry={() => void refetch()} />;
-  const actions = data.pages.flatMap((page) => page.actions);
+  const actions = data?.pages.flatMap((page) => page.actions) ?? [];
+  const isSearching = error === null && (data === undefined || (hasNextPage && actions.length < AUTO_FETCH_ENTRIES));
+  useEffect(() => {
+    if (isSearching && hasNextPage && !isFetching) void fetchNextPage();
+  }, [isSearching, hasNextPage, isFetching, fetchNextPage, data]);
+  const isFiltered = Object.values(filter).some((one) => one !== undefined);
   return (
     <main className="page">
       <div className="lead">
-        <h1>{texts.auditTitle}</h1>
-        <p>{data.pages[0]!.isStored ? texts.stored : texts.recent}</p>
+        <h1>{texts.title}</h1>
+        {data !== undefined && <p>{data.pages[0]!.isStored ? texts.stored : texts.recent}</p>}
       </div>
-      {actions.length === 0 ? (
-        <p className="soft">{texts.nothing}</p>
-      ) : (
+      <FilterForm key={JSON.stringify(filter)} route={route} isFiltered={isFiltered} onSame={() => void refetch()} />
+      {filter.key !== undefined && <p className="soft small">{texts.keyFilterWhy}</p>}
+      {actions.length > 0 && (
         <div className="table-scroll" role="region" aria-label={common.audit} tabIndex={0}>
           <table className="facts-table stacked audit">
             <TableHead columns={texts.columns} />
             <tbody>
               {actions.map((action) => (
-                <Row key={action.sequence} line={action} />
+                <AuditRow key={action.sequence} line={action} wantedKey={filter.key} />
               ))}
             </tbody>
           </table>
         </div>
       )}
-      {error !== null && <Failure error={error} />}
-      {hasNextPage && (
+      {isSearching && <Waiting>{common.asking}</Waiting>}
+      {actions.length === 0 && !isSearching && error === null && (
+        <p className="soft">{isFiltered ? texts.noMatch : texts.nothing}</p>
+      )}
+      {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
+      {hasNextPage && !isSearching && (
         <button type="button" className="button" disabled={isFetching} onClick={() => void fetchNextPage()}>
           {texts.older}
         </button>
@@ -53,34 +67,39 @@ export function AuditPage(): ReactNode {
   );
 }
 
-function Row({ line }: { line: Page['actions'][number] }): ReactNode {
-  const { time, user, role, cluster = '', action, about = {}, outcome, address } = line;
-  const texts = useRecordTexts();
-  const { language } = usePreferences();
-  // `action` is an HTTP method and a route. Its text is found by the method and the route's last part, as in `POST pins`.
-  const actionKey = `${action.split(' ')[0]} ${action.split('/').findLast((part) => part !== '')}`;
+/** The filter is kept in the URL, so that it survives a reload and can be shared. `onSame` is called if it is submitted unchanged. */
+function FilterForm({
+  route,
+  isFiltered,
+  onSame,
+}: {
+  route: Route;
+  isFiltered: boolean;
+  onSame: () => void;
+}): ReactNode {
+  const texts = useAuditTexts();
+  const [user, setUser] = useState(route.user ?? '');
+  const [of, setOf] = useState(route.of ?? '');
+  const [key, setKey] = useState(route.key ?? '');
+  const unfiltered: Route = { page: 'audit', cluster: route.cluster };
+  const submit = (): void => {
+    const next = { user: user.trim() || undefined, of: of.trim() || undefined, key: key || undefined };
+    if (next.user === route.user && next.of === route.of && next.key === route.key) onSame();
+    else go({ ...unfiltered, ...next });
+  };
   return (
-    <tr>
-      <td>
-        <time dateTime={time} title={time}>
-          {shortTime(Date.parse(time), language)}
-        </time>
-      </td>
-      <td title={address}>
-        {/* A request with a role but no user came through the one-time link. With neither, only its address is known. */}
-        {user === undefined ? (role === undefined ? address : texts.byLink) : readable(user)}
-        {user !== undefined && role !== undefined && <small className="tag">{role}</small>}
-      </td>
-      <td>{readable(cluster)}</td>
-      <td title={action}>{texts.actions[actionKey] ?? action.replace(/\/api\/v1(?:\/clusters\/:cluster)?/, '')}</td>
-      <td className="long">
-        {auditDetails(about, language).map(([label, value], index) => (
-          <span key={index} className="audit-detail">
-            <span className="soft">{label}</span> {value}{' '}
-          </span>
-        ))}
-      </td>
-      <td className={outcome === 'ok' ? undefined : 'late'}>{auditOutcome(outcome, about, language)}</td>
-    </tr>
+    <Form className="inline-form" onSubmit={submit}>
+      <Field label={texts.user} value={user} onChange={setUser} />
+      <Field label={texts.cluster} value={of} onChange={setOf} />
+      <Field label={texts.key} value={key} hint={texts.keyHint} onChange={setKey} />
+      <button type="submit" className="button">
+        {texts.filter}
+      </button>
+      {isFiltered && (
+        <button type="button" className="button bare" onClick={() => go(unfiltered)}>
+          {texts.showAll}
+        </button>
+      )}
+    </Form>
   );
 }
