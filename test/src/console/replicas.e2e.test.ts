@@ -106,6 +106,7 @@ describe('two replicas of the console behind a load balancer', skipFor(missingSe
     await auditRow(page, /lad.*Read a value.*app\/limit at revision 2 Done/);
     await auditRow(page, new RegExp(`lad.*Read a value.*app/limit at revision ${second} Done`));
     await auditRow(page, new RegExp(`lad.*Preview a rollback.*app/limit at revisions 2, ${second} Done`));
+    await auditRow(page, /lad.*Read the history of a key Key app\/limit No value was shown/);
     const watch = await auditRow(page, new RegExp(`lad.*Watch keys.*jobs/1 at revision ${watched}`));
     await watch.getByText('2 more keys').click();
     await watch.getByText('jobs/5').waitFor();

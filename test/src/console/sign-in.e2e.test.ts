@@ -164,6 +164,22 @@ describe('signing in to the console', skipFor(reason), () => {
     await checkPage(anonymous, 'no-role');
   });
 
+  test('the audit log of a single cluster opens without its backups, and leaves the screen with the role', async () => {
+    const ada = (await users.find('ada'))!;
+    await users.save('boss', { ...ada, grants: [{ role: 'admin' }] });
+    const page = await open();
+    await page.route('**/timeline?*', async (route) => await route.abort());
+    await page.getByLabel('User').fill('boss');
+    await page.getByLabel('Password').fill(PASSWORD);
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'Audit' }).click();
+    await page.getByRole('row', { name: /boss.*Sign in.*Done/ }).waitFor();
+    await users.save('boss', { ...ada, grants: [{ role: 'admin', clusters: { env: 'nowhere' } }] });
+    await page.getByRole('heading', { name: /^You have no access to/ }).waitFor();
+    await page.getByRole('link', { name: 'Show your clusters' }).click();
+    await page.getByRole('heading', { name: 'No cluster matches your role' }).waitFor();
+  });
+
   test('at an OpenID Connect provider, whose groups give a role; a foreign answer is refused', async () => {
     const page = await open();
     await pressByKeyboard(page, page.getByRole('link', { name: 'Sign in with Example' }));

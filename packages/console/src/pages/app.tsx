@@ -96,7 +96,14 @@ function FrameOfCluster({ route: wanted, clusters }: ClusterProps): ReactNode {
     <>
       <TopBar route={route} clusters={clusters} isLive={isLive} onShortcuts={showShortcuts} />
       <ErrorBoundary key={cluster} isPage>
-        <ClusterPages route={route} isFleet={isFleet} canRestore={canRestore} />
+        {/* The audit log must not depend on the backups, which may be unreachable. */}
+        {route.page === 'audit' ? (
+          <Suspense fallback={<PendingPage title={cluster} error={null} />}>
+            <AuditPage />
+          </Suspense>
+        ) : (
+          <ClusterPages route={route} isFleet={isFleet} canRestore={canRestore} />
+        )}
       </ErrorBoundary>
       <ShortcutList dialog={dialog} isFleet={isFleet} canRestore={canRestore} />
     </>
@@ -269,7 +276,6 @@ function StoredPages(props: {
           <FindLoss route={route} timeline={timeline} />
         ))}
       {page === 'backups' && <BackupsPage route={route} timeline={timeline} moment={moment} hasServices={isFleet} />}
-      {page === 'audit' && <AuditPage />}
       {page === 'usage' && <UsagePage route={route} timeline={timeline} />}
       {page === 'rollback' && <RollbackPage route={route} timeline={timeline} moment={moment} />}
       {page === 'deleted' && <DeletedPage route={route} timeline={timeline} />}

@@ -86,6 +86,11 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
     const isOk = statusCode < 400;
     const line: AuditLine = {
       ...describeRequest(request, isOk ? 'ok' : (request.problemCode ?? String(statusCode))),
+      // An empty list says that a read has shown no value, as for a hidden Secret.
+      ...(isOk &&
+        request.method === 'GET' &&
+        typeof values === 'function' &&
+        request.auditedAnswer !== undefined && { seen: [] }),
       ...(isOk && (values === 'all' ? { sawAll: true } : listSeen(valuesIn(request.auditedAnswer, request)))),
     };
     request.auditLine = line;

@@ -25,7 +25,7 @@ export function AuditRow({ line, wantedKey }: RowProps): ReactNode {
   const actionKey = `${action.split(' ')[0]} ${action.split('/').findLast((part) => part !== '')}`;
   const { level, word } = auditOutcome(line, language);
   // The list of values already names the key.
-  const details = auditDetails(seen === undefined ? about : { ...about, key: undefined }, language);
+  const details = auditDetails(seen?.[0] === undefined ? about : { ...about, key: undefined }, language);
   return (
     <tr>
       <td>
@@ -60,10 +60,10 @@ export function AuditRow({ line, wantedKey }: RowProps): ReactNode {
   );
 }
 
-function SeenValues({ line: { seen = [], unlisted, sawAll }, wantedKey }: RowProps): ReactNode {
+function SeenValues({ line: { seen, unlisted, sawAll }, wantedKey }: RowProps): ReactNode {
   const texts = useAuditTexts();
   const rank = (key: string): number => (wantedKey !== undefined && key.includes(wantedKey) ? 0 : 1);
-  const items = seen
+  const items = (seen ?? [])
     .toSorted((left, right) => rank(left.key) - rank(right.key))
     .map(({ key, revisions }, index) => (
       <span key={index} className="audit-seen">
@@ -74,6 +74,7 @@ function SeenValues({ line: { seen = [], unlisted, sawAll }, wantedKey }: RowPro
   return (
     <>
       {sawAll === true && <span className="audit-seen">{texts.sawAll}</span>}
+      {seen?.length === 0 && <span className="audit-seen soft">{texts.sawNone}</span>}
       {items.slice(0, UNFOLDED_MAX)}
       {items.length > UNFOLDED_MAX && (
         <details>

@@ -28,6 +28,7 @@ const EN = {
     revisions.length === 0
       ? 'at an unknown revision'
       : `at revision${revisions.length === 1 ? '' : 's'} ${revisions.join(', ')}`,
+  sawNone: 'No value was shown',
   sawAll: 'Received all values of this revision',
   moreKeys: (keys: number) => count(keys, 'more key'),
   unlisted: ({ values, from, to }: Unlisted) =>
@@ -83,6 +84,7 @@ const ZH: typeof EN = {
   older: '显示更早的记录',
   saw: '查看了',
   atRevisions: (revisions) => (revisions.length === 0 ? '（revision 未知）' : `（revision ${revisions.join('、')}）`),
+  sawNone: '未显示任何 value',
   sawAll: '获得了该 revision 的全部 value',
   moreKeys: (keys) => `另外 ${keys} 个 key`,
   unlisted: ({ values, from, to }) =>
