@@ -25,6 +25,18 @@ test('a pod joins with all that its manifest has, except the variables that the 
   expect(parse(text, { version: '1.1' })).toEqual({ spec: { containers: [{ ...kept, args, env: env.slice(0, 1) }] } });
 });
 
+test('the manifest of a joining pod keeps the meaning that it has for the kubelet', async () => {
+  await using scratch = tempDir();
+  const host = folderHost(scratch.path);
+  const spec =
+    '{ hostNetwork: yes, volumes: [{ name: "on", secret: { defaultMode: 0644 } }], containers: [{ command: [etcd] }] }';
+  host.write('etc/kubernetes/manifests/etcd.yaml', `spec: ${spec}\n`);
+  const { text } = joinSettings((await inspectHost(host)).etcd!, MEMBERS);
+  expect(parse(text, { version: '1.1' })).toMatchObject({
+    spec: { hostNetwork: true, volumes: [{ name: 'on', secret: { defaultMode: 0o644 } }] },
+  });
+});
+
 test('a unit with a configuration file joins with a copy of it, whose path stays text', async () => {
   await using scratch = tempDir();
   const host = folderHost(scratch.path);

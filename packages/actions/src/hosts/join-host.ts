@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import type { MemberSpec } from '@etcd-ops/core';
 import { shellLine, shellSequence, shellWord, type LocalizedText } from '@etcd-ops/texts';
-import { parseDocument, stringify } from 'yaml';
+import { parseDocument } from 'yaml';
+import { formatYaml } from '../yaml/index.ts';
 import { initialClusterOf } from '../recover/old-members.ts';
 import { JOIN_MARK } from './host-functions.ts';
 import { awaitEtcd, startService, stopEtcd, stopKubernetes, type Wait } from './host-services.ts';
@@ -94,7 +95,7 @@ function manifestWith(text: string, words: readonly string[], unsetVariables: re
   )!;
   etcd.args = [...(etcd.args ?? []), ...words];
   etcd.env = etcd.env?.filter(({ name }) => !unsetVariables.includes(name));
-  return `${JOIN_MARK}\n${stringify(pod, { version: '1.1', directives: false })}`;
+  return `${JOIN_MARK}\n${formatYaml(pod)}`;
 }
 
 function dropInWith(words: readonly string[], unsetVariables: readonly string[]): string {

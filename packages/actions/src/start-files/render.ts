@@ -1,5 +1,5 @@
 import { oneLine } from '@etcd-ops/texts';
-import { stringify } from 'yaml';
+import { formatYaml } from '../yaml/index.ts';
 import { ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
 import { settingsNotes } from './settings-notes.ts';
 import type { MemberStart } from './member-start.ts';
@@ -47,8 +47,7 @@ export function renderConfig(start: MemberStart): string {
     const parent = section === undefined ? document : ((document[section] ??= {}) as Record<string, unknown>);
     parent[key] = typedValue(type, text) ?? text;
   }
-  // etcd reads YAML 1.1, in which a member named `no` or `on` needs quotes.
-  const body = stringify(document, { lineWidth: 0, version: '1.1' });
+  const body = formatYaml(document);
   return `# ${oneLine(start.name)}: etcd --config-file ${CONFIG_PATH}\n${comments(start)}${flagOnlyNotes.join('')}${body}`;
 }
 
@@ -129,7 +128,7 @@ export function renderPod(start: MemberStart, image: string): string {
       volumes: volumes.map(({ name, path, type }) => ({ name, hostPath: { path, type } })),
     },
   };
-  return `# ${oneLine(start.name)}: /etc/kubernetes/manifests/etcd.yaml\n# Images that this host has: crictl images | grep etcd\n${comments(start)}${stringify(pod, { lineWidth: 0 })}`;
+  return `# ${oneLine(start.name)}: /etc/kubernetes/manifests/etcd.yaml\n# Images that this host has: crictl images | grep etcd\n${comments(start)}${formatYaml(pod)}`;
 }
 
 /** Returns the host directories that the pod must mount: the data, the WAL, and each directory with certificates or keys. */

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
-import { stringify } from 'yaml';
+import { formatYaml } from '@etcd-ops/actions/yaml';
 import { formatDuration, ownText, renderTable } from '@etcd-ops/texts';
 import type { ListedSpec, StoredSpec } from '@etcd-ops/daemon';
 
@@ -39,7 +39,7 @@ export function renderClusters(clusters: readonly ListedSpec[]): string {
 /** Formats a cluster spec as YAML that `cluster edit --file` accepts. */
 export function renderSpec({ spec, revision }: StoredSpec): string {
   const { version: _, managedBy, ...fields } = spec;
-  return `# revision ${revision}, managed by ${managedBy ?? 'a file'}\n${stringify(fields)}`.trimEnd();
+  return `# revision ${revision}, managed by ${managedBy ?? 'a file'}\n${formatYaml(fields)}`.trimEnd();
 }
 
 function formatLabels({ labels = {} }: ClusterSpec): string {
