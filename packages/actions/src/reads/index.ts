@@ -15,4 +15,4 @@ export type { BackupWord } from './read-requests.ts';
 export type { DiffResult, HistoryResult, KeysResult, UsageResult, ValuesOfChange } from './read-results.ts';
 export { describeMoment, type Restorers } from './restorers.ts';
 export { historyOfBackups } from './select-for-read.ts';
-export { diffLines, linesOfText } from './diff-lines.ts';
+export { diffLines, linesOfText, linesOfTexts } from './diff-lines.ts';

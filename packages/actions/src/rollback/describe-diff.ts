@@ -3,7 +3,7 @@ import { releaseRecordOf, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { contentOf, ownerNamesOf, type RollbackStep } from '@etcd-ops/undo/rollback';
 import { openValue, type UndeleteOptions } from '@etcd-ops/undo/undelete';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
-import { diffLines, linesOfText } from '../reads/diff-lines.ts';
+import { diffLines, linesOfText, linesOfTexts } from '../reads/diff-lines.ts';
 import { hideValues, quotesSecret } from './hide-secrets.ts';
 
 const CONTEXT_LINES = 2;
@@ -26,16 +26,18 @@ export async function diffOfStep(
   // A plain key, which is not a Kubernetes object, is shown as text.
   if (object === undefined) {
     if (isSecretKey(key) || values.some(isSecretValue)) return undefined;
-    const [now, then] = values.map((one) => {
-      const text = asText(one);
-      return text === undefined ? [`(${one.length} bytes, not text)`] : linesOfText(text);
-    });
+    const texts = values.map((one) => asText(one));
+    const [now, then] = texts.includes(undefined)
+      ? texts.map((text, side) =>
+          text === undefined ? [`(${values[side]!.length} bytes, not text)`] : linesOfText(text),
+        )
+      : linesOfTexts(texts[0]!, texts[1]!);
     return [now!, then!].some((lines) => quotesSecret(lines.join('\n')))
       ? undefined
       : excerptOf(diffLines(now!, then!));
   }
   // A Kubernetes object is shown as YAML: its content, plus its owners and a pending deletion.
-  const { stringify } = await import('yaml');
+  const { formatYaml } = await import('../yaml/index.ts');
   const [now, then] = values.map((one): JsonObject | undefined => {
     const { stored } = openValue(key, one, encryption);
     if (!('object' in stored)) return undefined;
@@ -49,8 +51,7 @@ export async function diffOfStep(
     return content;
   });
   if (now === undefined || then === undefined) return undefined;
-  const linesOf = (content: JsonObject): string[] =>
-    stringify(content, { lineWidth: 0, sortMapEntries: true, aliasDuplicateObjects: false }).trimEnd().split('\n');
+  const linesOf = (content: JsonObject): string[] => formatYaml(content, { sortsFields: true }).trimEnd().split('\n');
   // The record of a Helm release contains the manifests of its Secrets, even if Helm stores the record in a ConfigMap.
   const hasSecret =
     object.kind === 'Secret' ||

@@ -3,7 +3,9 @@ import { compressed } from '@etcd-ops/kubernetes/testing';
 import { diffValues } from './render-diff.ts';
 
 test.each([
-  { before: 'a\nb\nc', after: 'a\nc\nd\n', lines: ['  a', '- b', '  c', '+ d'] },
+  { before: 'a\nb\nc', after: 'a\nc\nd', lines: ['  a', '- b', '  c', '+ d'] },
+  { before: 'abc', after: 'abc\n', lines: ['  abc', String.raw`- \ No newline at end of value`] },
+  { before: '{"a":1}', after: '{"a": 1}', lines: ['- {"a":1}', '+ {"a": 1}'] },
   { before: undefined, after: 'new', lines: ['+ new'] },
   { before: 'old', after: undefined, lines: ['- old'] },
   {

@@ -1,4 +1,4 @@
-import { diffLines, linesOfText } from '@etcd-ops/actions/reads';
+import { diffLines, linesOfText, linesOfTexts } from '@etcd-ops/actions/reads';
 import { asText } from '@etcd-ops/core';
 import { CBOR_MAGIC, FRAME_MAGIC, PROTOBUF_MAGIC } from '@etcd-ops/kubernetes/magic';
 import { terminalLanguage } from '@etcd-ops/texts';
@@ -27,9 +27,10 @@ export async function diffText(before: Uint8Array | undefined, after: Uint8Array
  * lines. Objects of Kubernetes are compared as YAML, and other binary data is escaped.
  */
 export async function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string[]> {
-  const linesBefore = (await objectLines(before)) ?? linesOf(before);
-  const linesAfter = (await objectLines(after)) ?? linesOf(after);
-  return diffLines(linesBefore, linesAfter);
+  const [oldObject, newObject] = [await objectLines(before), await objectLines(after)];
+  const [oldText, newText] = [before, after].map((value) => value && asText(value));
+  if ((oldObject ?? newObject) === undefined && oldText && newText) return diffLines(...linesOfTexts(oldText, newText));
+  return diffLines(oldObject ?? linesOf(before), newObject ?? linesOf(after));
 }
 
 /** Returns a Kubernetes object as lines of YAML, or undefined if the value is not a readable object. */

@@ -10,12 +10,11 @@ export interface FieldChange {
 /** Recognizes a number that was parsed with `JSON.rawJSON` to keep its digits. TypeScript's library does not declare this function yet. */
 const { isRawJSON } = JSON as unknown as { isRawJSON: (value: unknown) => boolean };
 
-const CHANGES_MAX = 50;
 const TEXT_MAX = 200;
 /** The fields to ignore. API servers rewrite managedFields with every change, to record which client owns which field. */
 const NOISE = new Set(['metadata.managedFields']);
 
-/** Returns the fields that differ between two documents. List items with names, such as containers, are compared by name. */
+/** Returns all fields that differ between two documents. List items with names, such as containers, are compared by name. */
 export function fieldChanges(before: JsonValue | undefined, after: JsonValue | undefined): FieldChange[] {
   const changes: FieldChange[] = [];
   compare('', before, after, changes);
@@ -28,11 +27,14 @@ function compare(
   after: JsonValue | undefined,
   changes: FieldChange[],
 ): void {
-  if (changes.length === CHANGES_MAX || NOISE.has(path) || before === after) return;
+  if (NOISE.has(path) || before === after) return;
   const [oldParts, newParts] = [partsOf(before), partsOf(after)];
-  // If either value has no parts, the two are compared as a whole.
-  if (oldParts === undefined || newParts === undefined) {
-    const [left, right] = [textOf(before), textOf(after)];
+  // If either value has no parts, or only one is a list, the two are compared as a whole.
+  if (oldParts === undefined || newParts === undefined || Array.isArray(before) !== Array.isArray(after)) {
+    let [left, right] = [textOf(before), textOf(after)];
+    // Only quotes distinguish the text "1" from the number 1.
+    if (left === right && typeof before === 'string') left = JSON.stringify(before);
+    else if (left === right && typeof after === 'string') right = JSON.stringify(after);
     if (left !== right) {
       changes.push({
         path,
@@ -78,5 +80,5 @@ function textOf(value: JsonValue | undefined): string | undefined {
 }
 
 function shortened(text: string): string {
-  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX).toWellFormed()}…` : text;
 }
