@@ -131,6 +131,7 @@ export { replayLog, type ReplayedLog } from './operations/replay/replay-log.ts';
 export { readV2Keys, skimLog } from './operations/v2-store/read-v2-keys.ts';
 export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
+export { requireMemory } from './disk/require-memory.ts';
 export { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } from './base/clock.ts';
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';

@@ -20,7 +20,7 @@ export { findLocalMembers } from './member-folders.ts';
 export { countOpenCalls, readPeerConnections, readQuotaMetric } from './member-metrics.ts';
 export { openEtcd3 } from './open-etcd3.ts';
 export { etcd3Failure } from './etcd3-failure.ts';
-export { keyValueOf, LiveMoment } from './live-moment.ts';
+export { keyValueOf, LiveMoment, type LiveMomentOptions } from './live-moment.ts';
 export { listMembers } from './list-members.ts';
 export { memberWords } from './member-words.ts';
 export { noMember } from './ask-members.ts';

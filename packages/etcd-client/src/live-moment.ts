@@ -1,6 +1,7 @@
 import {
   isEtcdOpsError,
   keyAfter,
+  monotonicMs,
   stretched,
   type KeyRange,
   type KeyValue,
@@ -29,6 +30,9 @@ const ZERO_BYTE = Buffer.alloc(1);
 export interface LiveMomentOptions {
   /** Timeout of one call. By default there is none. */
   callTimeoutMs?: number;
+  pageKeysMax?: number;
+  /** Is awaited before each further page of a range, with the size and the duration of the previous page. */
+  betweenPages?: (previous: { bytes: number; tookMs: number }) => Promise<void>;
 }
 
 /**
@@ -114,25 +118,30 @@ export class LiveMoment implements Moment {
   }
 
   async *#ascending({ from, to }: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
+    const { pageKeysMax = PAGE_KEYS_MAX, betweenPages } = this.#options;
     let next = from;
-    let limit = keysOnly ? PAGE_KEYS_MAX : PAGE_KEYS_FIRST;
+    let limit = keysOnly ? pageKeysMax : PAGE_KEYS_FIRST;
     // `scope.to` is the end of the range to request. It is closer than `to` while the scope is narrowed.
     const scope = new PageScope(to);
     for (;;) {
+      const startedMs = monotonicMs();
       const { pairs, more, count } = await this.#page({ ...rangeRequest(next, scope.to), limit, keys_only: keysOnly });
+      const tookMs = monotonicMs() - startedMs;
+      // The sum starts at 1 to avoid a division by zero.
+      const bytes = pairs.reduce((sum, pair) => sum + pair.key.length + pair.value.length, 1);
       yield* pairs;
       const last = pairs.at(-1);
       if (!more || last === undefined) {
         // The requested range is finished. Continue behind it, unless it reached `to`.
         next = scope.to;
         if (!scope.widen({ wasEmpty: last === undefined })) return;
-        continue;
+      } else {
+        next = keyAfter(last.key);
+        if (count > COUNTED_KEYS_MAX) scope.narrow(pairs[0]!.key, last.key);
+        // Aim at `PAGE_BYTES`, but let the limit grow at most fourfold.
+        limit = Math.max(1, Math.min(pageKeysMax, limit * 4, Math.floor((pairs.length * PAGE_BYTES) / bytes)));
       }
-      next = keyAfter(last.key);
-      if (count > COUNTED_KEYS_MAX) scope.narrow(pairs[0]!.key, last.key);
-      // Aim at `PAGE_BYTES`, but let the limit grow at most fourfold. The sum starts at 1 to avoid a division by zero.
-      const bytes = pairs.reduce((sum, pair) => sum + pair.key.length + pair.value.length, 1);
-      limit = Math.max(1, Math.min(PAGE_KEYS_MAX, limit * 4, Math.floor((pairs.length * PAGE_BYTES) / bytes)));
+      await betweenPages?.({ bytes, tookMs });
     }
   }
 

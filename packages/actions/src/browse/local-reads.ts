@@ -25,7 +25,7 @@ import { MomentTrees } from './keys/moment-trees.ts';
 import { rangeOfRegistry, registriesOf } from './keys/object-tree.ts';
 import { OpenedMoments } from './keys/opened-moments.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
-import { readValue } from './keys/show-value.ts';
+import { firstChanges, readValue } from './keys/show-value.ts';
 import { usageLevel } from './keys/usage-level.ts';
 import type { MomentRef, PageBackups, Reads, SnapshotChoice } from './reads.ts';
 import { isoTime, momentId, type ClusterSource } from './sources/cluster-source.ts';
@@ -40,6 +40,8 @@ import { undeleteCommand } from '../undelete/undelete-command.ts';
 import { planUndelete } from '../undelete/undelete.ts';
 import { undeleteRequestAt } from './undelete/page-request.ts';
 import { summarizePlan } from './undelete/summarize-plan.ts';
+
+const CHANGES_SHOWN = 50;
 
 const USAGES_KEPT = 32;
 
@@ -132,11 +134,13 @@ export class LocalReads implements Reads {
       const [pairThen, pairNow] = await Promise.all([then.get(keyBytes(key)), now?.get(keyBytes(key))]);
       const value = pairThen === undefined ? undefined : readValue(pairThen);
       const laterValue = pairNow === undefined ? undefined : readValue(pairNow);
+      const changes =
+        value === undefined || laterValue === undefined ? [] : fieldChanges(value.fields, laterValue.fields);
       return {
         ...(value === undefined ? {} : { value: value.shown }),
         ...(laterValue === undefined ? {} : { since: laterValue.shown }),
         ...(hasSameValue(pairThen, pairNow) ? { isEqual: true as const } : {}),
-        changes: value === undefined || laterValue === undefined ? [] : fieldChanges(value.fields, laterValue.fields),
+        ...firstChanges(changes, CHANGES_SHOWN),
       };
     });
   }

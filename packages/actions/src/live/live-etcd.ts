@@ -1,5 +1,12 @@
 import { EtcdOpsError, stretched, type KeyValue } from '@etcd-ops/core';
-import { etcd3Failure, keyValueOf, LiveMoment, openEtcd3, type EtcdAccess } from '@etcd-ops/etcd-client';
+import {
+  etcd3Failure,
+  keyValueOf,
+  LiveMoment,
+  openEtcd3,
+  type EtcdAccess,
+  type LiveMomentOptions,
+} from '@etcd-ops/etcd-client';
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3 } from 'etcd3';
 import { TargetCluster } from '../undelete/target-cluster.ts';
@@ -79,7 +86,7 @@ export class LiveEtcd implements AsyncDisposable {
   }
 
   /** Returns a view of the keys at a revision, by default the newest. */
-  async moment(revision?: number): Promise<LiveMoment> {
+  async moment(revision?: number, pacing: LiveMomentOptions = {}): Promise<LiveMoment> {
     const at = revision ?? (await this.revision());
     const facts = {
       source: this.endpoints.join(', '),
@@ -89,7 +96,7 @@ export class LiveEtcd implements AsyncDisposable {
       leasesUnknown: [],
       warnings: [],
     };
-    return new LiveMoment(await this.client(), facts, { callTimeoutMs: TIMEOUT_MS });
+    return new LiveMoment(await this.client(), facts, { callTimeoutMs: TIMEOUT_MS, ...pacing });
   }
 
   /** Connects for an undelete. It prefers the write credentials, because the read credentials may not cover the keys to restore. */

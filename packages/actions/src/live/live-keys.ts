@@ -16,12 +16,11 @@ import { NO_COUNTS } from '../browse/keys/key-tree.ts';
 import { objectTree, outlineObjects, type ObjectOutline } from '../browse/keys/object-tree.ts';
 import { readValue, withoutContent } from '../browse/keys/show-value.ts';
 import { searchKeys, searchValues } from '../browse/keys/search-keys.ts';
-import { usageLevel } from '../browse/keys/usage-level.ts';
 import { deletedVersions } from './deleted-versions.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
-import { liveUsage } from './live-usage.ts';
+import { LiveUsage } from './live-usage.ts';
 
 const VERSIONS_MAX = 100;
 
@@ -31,12 +30,12 @@ export class LiveKeys {
   readonly #owners: KeyOwners;
   /** The object counts of the most recently requested revision. They are cached, because counting reads every Kubernetes key. */
   #outline: { revision: number; objects: Promise<ObjectOutline> } | undefined;
-  /** Measurements in progress. */
-  readonly #usages = new Map<string, Promise<Usage>>();
+  readonly #usage: LiveUsage;
 
   constructor(etcd: LiveEtcd, owners: KeyOwners) {
     this.#etcd = etcd;
     this.#owners = owners;
+    this.#usage = new LiveUsage(etcd);
   }
 
   async state(): Promise<ReachedState> {
@@ -69,15 +68,8 @@ export class LiveKeys {
     }
   }
 
-  /**
-   * Measures the space that keys use. Identical requests share one measurement, because a measurement lists all keys and cannot be
-   * cancelled.
-   */
   async usage(query: LiveUsageQuery): Promise<Usage> {
-    const queryKey = JSON.stringify(query);
-    const running = this.#usages.get(queryKey) ?? this.#measure(query).finally(() => this.#usages.delete(queryKey));
-    this.#usages.set(queryKey, running);
-    return await running;
+    return await this.#usage.measure(query);
   }
 
   async search({ revision, ...query }: LiveSearchQuery): Promise<SearchPage> {
@@ -89,12 +81,13 @@ export class LiveKeys {
   }
 
   /** Returns the value of a key. The content of a Secret is included only if `reveals` is true. */
-  async value({ key, revision }: LiveValueQuery, { reveals }: { reveals: boolean }): Promise<LiveValue> {
+  async value({ key, revision, known }: LiveValueQuery, { reveals }: { reveals: boolean }): Promise<LiveValue> {
     const bytes = keyBytes(key);
     const { pair, revision: clusterRevision } = await this.#etcd.read(bytes, revision);
     const owner = await this.#owners.ownerOf(bytes);
     const facts = { revision: clusterRevision, ...(owner === undefined ? {} : { owner }) };
     if (pair === undefined) return { ...facts, isHidden: false };
+    if (pair.modRevision === known) return { ...facts, isHidden: false, isUnchanged: true };
     const { shown } = readValue(pair);
     if (reveals || !(isSecretKey(bytes) || shown.kind === 'Secret')) {
       return { ...facts, value: shown, isHidden: false };
@@ -104,41 +97,36 @@ export class LiveKeys {
 
   /**
    * Returns the uncompacted versions of a key. For an existing key, these are the versions since its creation. For a deleted key, all
-   * versions are returned. The result's field `begins` says why the list has no older versions. It is `cut` if the list has reached
+   * versions are returned. The result's field `begins` says why the list has no older versions. It is `cut` if there are more than
    * `VERSIONS_MAX`.
    */
-  async history({ key }: { key: string }): Promise<LiveHistory> {
+  async history({ key, revision: at }: LiveValueQuery): Promise<LiveHistory> {
     const bytes = keyBytes(key);
-    const moment = await this.#etcd.moment();
+    const moment = await this.#etcd.moment(at);
     const entries: HistoryEntry[] = [];
     // `entries` are newest first. etcd records no times.
     for await (const { revision, put } of moment.versions(bytes)) {
       entries.push({ revision, put, key: bytes, storedBytes: put?.value.length ?? 0, isTimeClose: false });
-      if (entries.length === VERSIONS_MAX) break;
+      if (entries.length > VERSIONS_MAX) break;
     }
     if (entries.length === 0) {
       const deleted = await deletedVersions(this.#etcd, bytes, moment.facts.revision);
       if (deleted === undefined) return { begins: 'unknown', versions: [] };
-      entries.push(...deleted.slice(0, VERSIONS_MAX));
+      entries.push(...deleted.slice(0, VERSIONS_MAX + 1));
     }
     const oldest = entries.at(-1);
     // A running cluster has no timeline.
     const { versions, isSecret = isSecretKey(bytes) } = await describeHistory(oldestFirst(entries), {
       timeline: 0,
+      limit: VERSIONS_MAX,
     });
-    const begins =
-      oldest === undefined || oldest.put?.version === 1
-        ? 'created'
-        : entries.length === VERSIONS_MAX
-          ? 'cut'
-          : 'compacted';
-    // The changed fields of a Secret would show its values.
-    return { begins, versions: isSecret ? versions.map((version) => ({ ...version, changes: [] })) : versions };
-  }
-
-  async #measure(query: LiveUsageQuery): Promise<Usage> {
-    const moment = await this.#etcd.moment();
-    return await liveUsage(moment, await usageLevel(moment, query), query.limit);
+    const isCut = entries.length > VERSIONS_MAX;
+    return {
+      begins: isCut ? 'cut' : oldest === undefined || oldest.put?.version === 1 ? 'created' : 'compacted',
+      // The changed fields of a Secret would show its values.
+      versions: isSecret ? versions.map((version) => ({ ...version, changes: [] })) : versions,
+      ...(isCut && { next: versions.at(-1)!.revision - 1 }),
+    };
   }
 }
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { keyText } from '@etcd-ops/core';
-import type { LeaseAction, LiveLeases } from './schemas/live-admin.ts';
+import type { LeaseAction, LiveLeases, LiveLeasesQuery } from './schemas/live-admin.ts';
 import type { ILeaseKeepAliveResponse } from 'etcd3';
 import { LiveChangeError } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';
@@ -29,8 +29,12 @@ export class LeaseAdmin {
   /**
    * Returns up to `LEASES_MAX` leases, sorted by expiry, as they were at the time `asOf`. If there are more, these are the ones that expire
    * first only if the leader responds. etcd sorts its list by expiry, which a follower does not know (`Leases` in lease/lessor.go).
+   * With `id`, it returns only that lease with all its keys, or none if the lease has ended.
    */
-  async list(): Promise<LiveLeases> {
+  async list({ id }: LiveLeasesQuery = {}): Promise<LiveLeases> {
+    if (id !== undefined) {
+      return { asOf: new Date().toISOString(), leases: await this.#describe(decimalOf(id), Infinity), more: 0 };
+    }
     const known = this.#listed;
     if (known !== undefined && performance.now() < known.untilMs) return await known.leases;
     const listed = { untilMs: Infinity, leases: this.#read() };
@@ -61,18 +65,24 @@ export class LeaseAdmin {
       async ({ leaseClient }, options) => await leaseClient.leaseLeases(options),
     );
     const found: LiveLeases['leases'] = [];
-    for (const { ID } of leases.slice(0, LEASES_MAX)) {
-      const { TTL, grantedTTL, keys } = await this.#timeToLive(ID);
-      // The lease expired after it was listed.
-      if (Number(TTL) < 0) continue;
-      const examples = keys.slice(0, EXAMPLES_MAX).map(keyText);
-      found.push({ id: hexOf(ID), ttl: Number(TTL), granted: Number(grantedTTL), keys: keys.length, examples });
-    }
+    for (const { ID } of leases.slice(0, LEASES_MAX)) found.push(...(await this.#describe(ID, EXAMPLES_MAX)));
     return {
       asOf,
       leases: found.toSorted((left, right) => left.ttl - right.ttl),
       more: Math.max(0, leases.length - LEASES_MAX),
     };
+  }
+
+  /** Returns the lease with its first keys, or nothing if it has ended. */
+  async #describe(ID: string, keysMax: number): Promise<LiveLeases['leases']> {
+    const { TTL, grantedTTL, keys } = await this.#timeToLive(ID);
+    if (Number(TTL) < 0) return [];
+    // etcd returns the keys in random order.
+    const examples = keys
+      .toSorted((left, right) => left.compare(right))
+      .slice(0, keysMax)
+      .map(keyText);
+    return [{ id: hexOf(ID), ttl: Number(TTL), granted: Number(grantedTTL), keys: keys.length, examples }];
   }
 
   async #act(action: LeaseAction): Promise<{ id: string }> {
@@ -86,8 +96,7 @@ export class LeaseAdmin {
       );
       return { id: hexOf(ID) };
     }
-    // etcd3 takes a lease id as a decimal string.
-    const ID = BigInt(`0x${action.id}`).toString();
+    const ID = decimalOf(action.id);
     if (action.action === 'renew') {
       await this.#renew(ID);
       return { id: action.id };
@@ -142,4 +151,9 @@ export class LeaseAdmin {
 /** Converts etcd's signed decimal lease id to unsigned hex. */
 function hexOf(id: string): string {
   return BigInt.asUintN(64, BigInt(id)).toString(16);
+}
+
+/** Converts a lease id from hex to the decimal string that etcd3 takes. */
+export function decimalOf(id: string): string {
+  return BigInt.asIntN(64, BigInt(`0x${id}`)).toString();
 }

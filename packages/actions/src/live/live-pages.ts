@@ -1,6 +1,11 @@
 import type { LiveCall, LiveOutcome } from '@etcd-ops/bus';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
-import { leaseActionSchema, liveWatchQuerySchema, userActionSchema } from './schemas/live-admin.ts';
+import {
+  leaseActionSchema,
+  liveLeasesQuerySchema,
+  liveWatchQuerySchema,
+  userActionSchema,
+} from './schemas/live-admin.ts';
 import {
   livePrefixDeletionSchema,
   livePrefixQuerySchema,
@@ -21,7 +26,6 @@ const WATCH_MS = 2_500;
 /** `reveals` says whether the response may contain the values of Secrets. */
 const reveals = { reveals: z.boolean() };
 const membersSchema = z.object({ flags: z.array(z.string()).optional() });
-const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exactOptional() });
 
 /** The result of one long poll: the changes after a given revision. */
 export interface WatchedChanges {
@@ -48,8 +52,8 @@ const CALLS: Readonly<Record<LiveCall, (live: Live, query: unknown, signal: Abor
   },
   history: async ({ keys }, query) => await keys.history(liveValueQuerySchema.parse(query)),
   members: async (live, query) => await live.members(membersSchema.parse(query).flags),
-  watch: async (live, query, signal) => await readChanges(live, watchSchema.parse(query), signal),
-  leases: async ({ leases }) => await leases.list(),
+  watch: async (live, query, signal) => await readChanges(live, liveWatchQuerySchema.parse(query), signal),
+  leases: async ({ leases }, query) => await leases.list(liveLeasesQuerySchema.parse(query)),
   users: async ({ users }) => await users.list(),
   write: async ({ writes }, query) => {
     const parsed = liveWriteRequestSchema.extend(reveals).parse(query);
@@ -91,7 +95,7 @@ export async function openLivePages(access: EtcdAccess): Promise<LiveHandlers> {
 /** Long-polls for the next changes after the revision `after`. Without `after`, it returns at once with the revision to start from. */
 async function readChanges(
   live: Live,
-  { prefix, after }: z.output<typeof watchSchema>,
+  { prefix, after }: z.output<typeof liveWatchQuerySchema>,
   signal: AbortSignal,
 ): Promise<WatchedChanges> {
   const quietUntil = String(await live.running.revision());

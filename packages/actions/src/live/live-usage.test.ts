@@ -1,79 +1,101 @@
-import type { KeyRange, KeyValue } from '@etcd-ops/core';
-import { usageLevel } from '../browse/keys/usage-level.ts';
-import { expect, test } from 'vitest';
-import { countKeys, liveUsage, type MeasurableKeys } from './live-usage.ts';
+import { LiveMoment, type LiveMomentOptions } from '@etcd-ops/etcd-client';
+import type { Etcd3, IRangeRequest } from 'etcd3';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { LiveUsageQuery, Usage } from '../browse/schemas/usage.ts';
+import { KeySizes } from './key-sizes.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+import { LiveUsage } from './live-usage.ts';
 
-const LARGE = 30_000;
-const value = (bytes: number): Buffer => Buffer.alloc(bytes);
+const PAGE_MS = 200;
+const TOP: LiveUsageQuery = { by: 'key', node: '', limit: 10 };
 
-/** Keys in memory that count how many values were read. */
-function keysOf(sizes: ReadonlyMap<string, number>): MeasurableKeys & { read: number } {
-  const names = [...sizes.keys()].toSorted();
-  return {
-    read: 0,
-    async *keys({ from, to }: KeyRange) {
-      for (const name of names) {
-        const key = Buffer.from(name);
-        if ((from === undefined || key.compare(from) >= 0) && (to === undefined || key.compare(to) < 0)) yield { key };
-      }
-    },
-    async get(key) {
-      this.read++;
-      return { key, value: value(sizes.get(key.toString())!) } as unknown as KeyValue;
-    },
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] }));
+afterEach(() => void vi.useRealTimers());
+
+/** An etcd with 5,000 keys of 100 bytes below `a/`, and one of 1,000 bytes below `b/`. Each page takes `PAGE_MS`. */
+function slowEtcd() {
+  const pairs = Array.from({ length: 5_000 }, (_, index) => [`a/${1_000 + index}`, 94] as [string, number]);
+  const kvs = [...pairs, ['b/1', 997] as const].map(([key, bytes]) => ({
+    key: Buffer.from(key),
+    value: Buffer.alloc(bytes),
+    lease: '0',
+  }));
+  const state = { revision: 7, compacted: 0, failure: '', pages: [] as { atMs: number; limit: number }[] };
+  const range = async ({ key, limit, revision }: IRangeRequest): Promise<object> => {
+    state.pages.push({ atMs: Date.now(), limit: Number(limit) });
+    await new Promise((resolve) => setTimeout(resolve, PAGE_MS));
+    if (Number(revision) < state.compacted) throw new Error('mvcc: required revision has been compacted');
+    if (state.failure !== '') throw new Error(state.failure);
+    const rest = kvs.filter((pair) => pair.key.compare(key!) >= 0);
+    return { kvs: rest.slice(0, Number(limit)), more: rest.length > Number(limit), count: rest.length };
   };
+  const moment = async (revision: number, pacing: LiveMomentOptions): Promise<LiveMoment> => {
+    const facts = { source: 'test', revision, compactRevision: 1, leasesUnknown: [], warnings: [] };
+    return new LiveMoment({ kv: { range } } as unknown as Etcd3, facts, pacing);
+  };
+  const usage = new LiveUsage({ revision: async () => state.revision, moment } as unknown as LiveEtcd);
+  const measure = async (query: Partial<LiveUsageQuery> = {}, forMs = 20_000): Promise<Usage> =>
+    (await Promise.all([usage.measure({ ...TOP, ...query }), vi.advanceTimersByTimeAsync(forMs)]))[0];
+  return { state, measure };
 }
 
-test('counts every key, and reads a bounded and even part of the values', async () => {
-  const large = Array.from({ length: LARGE }, (_, index): [string, number] => [
-    `large/${String(index).padStart(5, '0')}`,
-    // The second half is larger, so a sample of the beginning would be wrong.
-    index < LARGE / 2 ? 100 : 300,
-  ]);
-  const keys = keysOf(new Map([...large, ['small/a', 50], ['single', 10]]));
-  const level = await usageLevel(keys as never, { by: 'key', node: '' });
-  const { parts, total, isEstimated } = await liveUsage(keys, level, 10);
-  expect(parts.map(({ name, keys: count }) => [name, count])).toEqual([
-    ['large/', LARGE],
-    ['small/', 1],
-    ['single', 1],
-  ]);
-  expect(isEstimated).toBe(true);
-  expect(keys.read).toBeLessThan(7_000);
-  expect(total.bytes / (LARGE * 211)).toBeCloseTo(1, 1);
+test('measures every key in small pages, and leaves etcd idle for two thirds of the time', async () => {
+  const { state, measure } = slowEtcd();
+  expect(await measure()).toMatchObject({
+    revision: 7,
+    total: { keys: 5_001, bytes: 501_000 },
+    parts: [
+      { name: 'a/', keys: 5_000, bytes: 500_000 },
+      { name: 'b/', keys: 1, bytes: 1_000 },
+    ],
+  });
+  expect(Math.max(...state.pages.map(({ limit }) => limit))).toBe(200);
+  const distances = state.pages.slice(1).map(({ atMs }, index) => atMs - state.pages[index]!.atMs);
+  expect(Math.min(...distances)).toBeGreaterThanOrEqual(3 * PAGE_MS - 1);
 });
 
-test('is exact for a few thousand keys, the largest first', async () => {
-  const sizes = new Map(Array.from({ length: 3_000 }, (_, index) => [`jobs/${index}`, index] as const));
-  const keys = keysOf(sizes);
-  const level = await usageLevel(keys as never, { by: 'key', node: '' });
-  const usage = await liveUsage(keys, level, 2);
-  expect(usage).toMatchObject({ isEstimated: false, more: 2_998, path: [{ name: 'jobs/' }] });
-  expect(usage.parts.map(({ key }) => key)).toEqual(['jobs/2999', 'jobs/2998']);
+test('other levels come from the same read, until a new one is requested or the sizes expire', async () => {
+  const { state, measure } = slowEtcd();
+  const { asOf, parts } = await measure();
+  const pages = state.pages.length;
+  const level = await measure({ node: parts[0]!.node!, notBefore: asOf! });
+  expect(level).toMatchObject({ asOf, total: { keys: 5_000, bytes: 500_000 }, more: 4_990 });
+  expect(state.pages).toHaveLength(pages);
+  await measure({}, 11 * 60_000);
+  expect(state.pages).toHaveLength(2 * pages);
+  await measure({ notBefore: asOf! });
+  expect(state.pages).toHaveLength(3 * pages);
 });
 
-test('keeps only the folders with the most keys, and sums up the others', async () => {
-  const folders = 13_000;
-  const sizes = new Map(Array.from({ length: folders }, (_, index) => [`f${index}/a`, 100] as const));
-  const busy = Array.from({ length: 50 }, (_, index) => [`f777/b${index}`, 100] as const);
-  const keys = keysOf(new Map([...sizes, ...busy]));
-  const level = await usageLevel(keys as never, { by: 'key', node: '' });
-  const { groups, rest } = await countKeys(keys, level);
-  expect([groups.length + rest.folders, groups.at(-1)?.sample.count]).toEqual([folders, 51]);
-  expect(rest.folders).toBeGreaterThan(folders / 3);
-  const { parts, total, more, isEstimated } = await liveUsage(keys, level, 10);
-  expect(parts[0]).toMatchObject({ name: 'f777/', keys: 51 });
-  expect(total.keys).toBe(folders + 50);
-  // The size of a pair has its key, too.
-  expect(total.bytes / total.keys).toBeCloseTo(107.6, 0);
-  expect([more, isEstimated]).toEqual([folders - 10, true]);
-  expect(keys.read).toBeLessThanOrEqual(6_050);
+test('continues at the newest revision after a compaction, and then names no revision', async () => {
+  const { state, measure } = slowEtcd();
+  const { asOf, progress } = await measure({ wait: 'briefly' }, 2_000);
+  expect(progress!.keys).toBeGreaterThan(0);
+  Object.assign(state, { revision: 9, compacted: 9 });
+  const usage = await measure({ notBefore: asOf! });
+  expect([usage.asOf, usage.total.keys, usage.revision]).toEqual([asOf, 5_001, undefined]);
 });
 
-test('estimates folders that are not read from all values that were read', async () => {
-  const names = Array.from({ length: 7_000 }, (_, index) => `f${String(index).padStart(4, '0')}/a`);
-  // The last value that is read is much larger than the others.
-  const keys = keysOf(new Map(names.map((name, index) => [name, index === 5_999 ? 600_000 : 100])));
-  const { total } = await liveUsage(keys, await usageLevel(keys as never, { by: 'key', node: '' }), 10);
-  expect(total.bytes).toBeLessThan(2_000_000);
+test('reports a failure between two requests, instead of reading again', async () => {
+  const { state, measure } = slowEtcd();
+  const { asOf } = await measure({ wait: 'briefly' }, 1_000);
+  state.failure = 'etcdserver: no leader';
+  await vi.advanceTimersByTimeAsync(1_000);
+  state.failure = '';
+  await expect(measure({ notBefore: asOf! }, 0)).rejects.toMatchObject({ code: 'ETCD_NO_LEADER' });
+  expect((await measure({ notBefore: asOf! })).total.keys).toBe(5_001);
+});
+
+test('stops reading when no request waits for the result', async () => {
+  const { state, measure } = slowEtcd();
+  await measure({ wait: 'briefly' }, 60_000);
+  const abandoned = state.pages.splice(0).length;
+  await measure();
+  expect(abandoned).toBeLessThan(state.pages.length);
+});
+
+test('refuses more keys than the table may hold', () => {
+  const sizes = new KeySizes(20);
+  for (const key of ['a1', 'a2']) sizes.add(Buffer.from(key), 1_000);
+  expect(() => sizes.add(Buffer.from('a3'), 0)).toThrow('cannot be measured');
 });

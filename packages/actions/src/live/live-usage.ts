@@ -1,139 +1,134 @@
-import type { KeyRange, KeyValue } from '@etcd-ops/core';
-import type { Usage } from '../browse/schemas/usage.ts';
-import type { LevelPart, UsageLevel } from '../browse/keys/usage-level.ts';
-import { EvenSample } from './even-sample.ts';
+// Measures the space that the keys of a running cluster use. etcd reports the size of a value only by sending it, so all values are read:
+// at one revision, in small pages, and with pauses. The sizes are kept, so that all levels of the usage map come from that one read.
+import { cancelled, endsWithin, isEtcdOpsError, keyAfter, monotonicMs, systemClock } from '@etcd-ops/core';
+import type { LiveUsageQuery, Usage } from '../browse/schemas/usage.ts';
+import { sumUpUsage } from '../browse/keys/measure-usage.ts';
+import { usageLevel } from '../browse/keys/usage-level.ts';
+import { KeySizes } from './key-sizes.ts';
+import type { LiveEtcd } from './live-etcd.ts';
 
-/** At most this many values are sampled, because etcd reports a value's size only by sending it. */
-const VALUES_READ_MAX = 6_000;
-/** At least this many values are sampled from each part (folder, kind or namespace), however many parts there are. */
-const VALUES_OF_PART_MIN = 4;
-const SAMPLE_OF_PART_MAX = 1_000;
-/** The maximum total number of sampled keys in memory. With many folders, kinds or namespaces, each gets a smaller sample. */
-const SAMPLED_KEYS_MAX = 200_000;
-/** The maximum number of folders to track. There may be millions, and few values can be read, so only those with the most keys are kept. */
-const FOLDERS_MAX = VALUES_READ_MAX;
-const READS_AT_ONCE = 50;
+/** etcd cannot limit a response by its size, and large values may follow small ones. kubectl lists 500 objects at a time. */
+const PAGE_KEYS_MAX = 200;
+/** The pause after a page is this multiple of the time that the page took, so a slow etcd is read more slowly. */
+const PAUSE_FACTOR = 2;
+const BYTES_PER_MS_MAX = 32_000;
+const BRIEF_WAIT_MS = 1_000;
+/** A measurement stops if no request has waited for it for this long. */
+const ABANDONED_MS = 10_000;
+/** How long the sizes are kept after their last use. */
+const KEPT_MS = 10 * 60_000;
 
-/** The read operations that the usage map needs. */
-export interface MeasurableKeys {
-  keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
-  get(key: Buffer): Promise<KeyValue | undefined>;
+/** Answers the usage map of a running cluster. At most one measurement runs at a time, and concurrent requests share it. */
+export class LiveUsage {
+  readonly #etcd: LiveEtcd;
+  #newest: Measurement | undefined;
+  #expiry: NodeJS.Timeout | undefined;
+
+  constructor(etcd: LiveEtcd) {
+    this.#etcd = etcd;
+  }
+
+  async measure({ notBefore, wait, ...query }: LiveUsageQuery): Promise<Usage> {
+    if (this.#newest?.serves(notBefore) !== true) this.#newest = new Measurement(this.#etcd);
+    const measurement = this.#newest;
+    const { sizes, asOf } = measurement;
+    try {
+      if (!(await measurement.wait(wait === undefined ? undefined : BRIEF_WAIT_MS))) {
+        const nothing = { path: [], total: { keys: 0, bytes: 0 }, parts: [], more: 0, isEstimated: false };
+        return { ...nothing, asOf, progress: { ...sizes.total } };
+      }
+    } finally {
+      this.#keep();
+    }
+    const level = await usageLevel(sizes, query);
+    const usage = await sumUpUsage({ level, limit: query.limit, compares: false }, async (count) => {
+      for await (const { key, bytes } of sizes.keys(level.range)) {
+        count({ key, keys: 1, liveBytes: bytes, keysBefore: 0, liveBytesBefore: 0 });
+      }
+    });
+    const { revision } = measurement;
+    return { ...usage, asOf, ...(revision !== undefined && { revision }) };
+  }
+
+  #keep(): void {
+    clearTimeout(this.#expiry);
+    this.#expiry = setTimeout(() => {
+      if (this.#newest?.isRunning !== true) this.#newest = undefined;
+    }, KEPT_MS).unref();
+  }
 }
 
-/**
- * Estimates the space used by each entry on one level of the console's usage map, in a running cluster. An entry is a folder, kind,
- * namespace or single key. All keys are counted, but only an evenly spaced sample of each entry's values is read. If there are no more than
- * a few thousand keys, all values are read.
- */
-export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
-  const { groups, rest } = await countKeys(moment, level);
-  // The small folders that are not tracked individually (`rest`) count only towards the total.
-  const restSizes = await readSizes(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
-  let valuesRead = restSizes.length;
-  let bytesRead = sumOf(restSizes);
-  /** Returns the mean size of the values read so far. It is the estimate for parts whose values are not read. */
-  const mean = (): number => bytesRead / Math.max(1, valuesRead);
-  const total = { keys: rest.keys, bytes: Math.round(mean() * rest.keys) };
-  const parts: Usage['parts'] = [];
-  let isEstimated = restSizes.length < rest.keys;
-  for (const [index, group] of groups.entries()) {
-    const { count } = group.sample;
-    const valuesLeft = VALUES_READ_MAX - valuesRead;
-    // Share the remaining reads evenly among the remaining groups.
-    const share = Math.max(VALUES_OF_PART_MIN, Math.floor(valuesLeft / (groups.length - index)));
-    const chosen = valuesLeft <= 0 ? [] : group.sample.list(share);
-    const sizes = await readSizes(
-      moment,
-      chosen.map(({ key }) => key),
+/** One read of all keys and values. */
+class Measurement {
+  readonly asOf = new Date().toISOString();
+  readonly sizes = new KeySizes();
+  /** The revision of all sizes. It is undefined if a compaction has forced the read to continue at a later revision. */
+  revision: number | undefined;
+  #state: 'running' | 'done' | 'failed' = 'running';
+  readonly #finished: Promise<void>;
+  /** A failure that happened between two requests. The next request for this measurement reports it, instead of reading again. */
+  #isFailureUnreported = false;
+  #waiting = 0;
+  #waitedMs = monotonicMs();
+
+  constructor(etcd: LiveEtcd) {
+    this.#finished = this.#read(etcd);
+    this.#finished.then(
+      () => (this.#state = 'done'),
+      (error: unknown) => {
+        this.#state = 'failed';
+        this.#isFailureUnreported = this.#waiting === 0 && !isEtcdOpsError(error, 'CANCELLED');
+      },
     );
-    const groupBytesRead = sumOf(sizes);
-    valuesRead += sizes.length;
-    bytesRead += groupBytesRead;
-    const bytes = Math.round((sizes.length === 0 ? mean() : groupBytesRead / sizes.length) * count);
-    isEstimated ||= chosen.length < count;
-    total.keys += count;
-    total.bytes += bytes;
-    // All single keys form one group, but each sampled key is shown as an entry of its own.
-    if (group.part.isKey) {
-      parts.push(...chosen.map(({ part }, at) => ({ ...part.describe(), keys: 1, bytes: sizes[at]! })));
-    } else parts.push({ ...group.part.describe(), keys: count, bytes });
   }
-  const partCount = groups.reduce((sum, { part, sample }) => sum + (part.isKey ? sample.count : 1), rest.folders);
-  const shown = parts.toSorted((left, right) => right.bytes - left.bytes).slice(0, limit);
-  return { path: level.path, total, parts: shown, more: partCount - shown.length, isEstimated };
-}
 
-interface Group {
-  part: LevelPart;
-  sample: EvenSample<{ key: Buffer; part: LevelPart }>;
-}
+  get isRunning(): boolean {
+    return this.#state === 'running';
+  }
 
-type Groups = Map<LevelPart | 'keys', Group>;
+  serves(notBefore: string | undefined): boolean {
+    if (this.isRunning) return true;
+    const isRecent = notBefore !== undefined && Date.parse(this.asOf) >= Date.parse(notBefore);
+    return isRecent && (this.#state === 'done' || this.#isFailureUnreported);
+  }
 
-/** The totals of the small folders that are not tracked individually. */
-interface Rest {
-  folders: number;
-  keys: number;
-  sample: EvenSample<Buffer>;
-}
-
-/**
- * Counts the keys in each entry (folder, kind or namespace) of a level of the usage map. The entries with few keys are returned first. The
- * caller can read only a limited number of values, and gives the reads that the small entries do not need to the larger entries.
- */
-export async function countKeys(
-  moment: MeasurableKeys,
-  { range, partOf, isInOrder }: UsageLevel,
-): Promise<{ groups: Group[]; rest: Rest }> {
-  const groups: Groups = new Map();
-  const rest: Rest = { folders: 0, keys: 0, sample: new EvenSample(SAMPLE_OF_PART_MAX) };
-  let sampleMax = SAMPLE_OF_PART_MAX;
-  let keys = 0;
-  for await (const { key } of moment.keys(range)) {
-    const part = partOf(key);
-    if (part === undefined) continue;
-    // The keys that are listed individually on this level share one sample.
-    const name = part.isKey ? 'keys' : part;
-    let group = groups.get(name);
-    if (group === undefined) {
-      // Keys arrive in order, so the counts of all earlier folders are final. The smallest of those folders can be merged into one total.
-      if (isInOrder && groups.size > 2 * FOLDERS_MAX) sumUpSmallest(groups, rest);
-      group = { part, sample: new EvenSample(part.isKey ? VALUES_READ_MAX : sampleMax) };
-      groups.set(name, group);
-    }
-    group.sample.add({ key, part });
-    keys++;
-    // Halve the samples when they could together exceed the limit.
-    const sampledKeysMax = Math.min(keys, groups.size * sampleMax);
-    if (sampledKeysMax > SAMPLED_KEYS_MAX && sampleMax > VALUES_OF_PART_MIN) {
-      sampleMax = Math.max(VALUES_OF_PART_MIN, Math.floor(sampleMax / 2));
-      for (const one of groups.values()) if (!one.part.isKey) one.sample.shrink(sampleMax);
+  /** Returns whether the measurement has finished in time. */
+  async wait(timeoutMs: number | undefined): Promise<boolean> {
+    this.#waiting++;
+    this.#isFailureUnreported = false;
+    try {
+      return await (timeoutMs === undefined ? this.#finished.then(() => true) : endsWithin(this.#finished, timeoutMs));
+    } finally {
+      this.#waiting--;
+      this.#waitedMs = monotonicMs();
     }
   }
-  return { groups: [...groups.values()].toSorted((left, right) => left.sample.count - right.sample.count), rest };
-}
 
-/** Keeps the `FOLDERS_MAX` folders with the most keys, and adds all others to `rest`. */
-function sumUpSmallest(groups: Groups, rest: Rest): void {
-  const folders = [...groups].filter(([, { part }]) => !part.isKey);
-  const smallest = folders.toSorted(([, left], [, right]) => right.sample.count - left.sample.count).slice(FOLDERS_MAX);
-  for (const [name, { sample }] of smallest) {
-    groups.delete(name);
-    rest.folders++;
-    rest.keys += sample.count;
-    for (const { key } of sample.list(SAMPLE_OF_PART_MAX)) rest.sample.add(key);
+  async #read(etcd: LiveEtcd): Promise<void> {
+    let revision = await etcd.revision();
+    this.revision = revision;
+    let lastKey: Uint8Array | undefined;
+    const pacing = { pageKeysMax: PAGE_KEYS_MAX, betweenPages: this.#pause };
+    for (;;) {
+      try {
+        const moment = await etcd.moment(revision, pacing);
+        for await (const { key, value } of moment.range({ from: lastKey && keyAfter(lastKey) })) {
+          this.sizes.add(key, value.length);
+          lastKey = key;
+        }
+        return;
+      } catch (error) {
+        const newest = isEtcdOpsError(error, 'ETCD_COMPACTED') ? await etcd.revision() : revision;
+        if (newest <= revision) throw error;
+        // Starting again would never finish if etcd compacts more often than it can be read.
+        revision = newest;
+        this.revision = undefined;
+      }
+    }
   }
-}
 
-function sumOf(sizes: readonly number[]): number {
-  return sizes.reduce((sum, size) => sum + size, 0);
-}
-
-async function readSizes(moment: MeasurableKeys, keys: readonly Buffer[]): Promise<number[]> {
-  const sizes: number[] = [];
-  for (let from = 0; from < keys.length; from += READS_AT_ONCE) {
-    const pairs = await Promise.all(keys.slice(from, from + READS_AT_ONCE).map(async (key) => await moment.get(key)));
-    sizes.push(...pairs.map((pair) => (pair === undefined ? 0 : pair.key.length + pair.value.length)));
-  }
-  return sizes;
+  readonly #pause = async ({ bytes, tookMs }: { bytes: number; tookMs: number }): Promise<void> => {
+    await systemClock.sleep(Math.max(tookMs * PAUSE_FACTOR, bytes / BYTES_PER_MS_MAX));
+    if (this.#waiting === 0 && monotonicMs() - this.#waitedMs > ABANDONED_MS) throw cancelled();
+  };
 }

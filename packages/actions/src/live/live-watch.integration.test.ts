@@ -18,8 +18,19 @@ test('a browser that comes back after a compaction learns of the gap, and sees w
   expect(seen).toMatchObject([
     { revision: 1, isGap: false },
     { revision: 4, isGap: true },
-    { revision: 5, changes: [{ key: 'a', text: '4', action: 'changed' }] },
+    { revision: 5, isGap: false, changes: [{ key: 'a', text: '4', action: 'changed' }] },
   ]);
+});
+
+test('a browser that comes back to a cluster with a lower revision learns of the gap, and sees what follows', async () => {
+  await using etcd = await startEtcd();
+  await using cluster = await LiveCluster.open({ read: { endpoints: etcd.endpoints } });
+  const seen: LiveChanges[] = [];
+  for await (const { data } of cluster.watch({ prefix: '', after: '900', signal: new AbortController().signal })) {
+    if (seen.push(data) === 2) break;
+    await etcd.etcdctl('put', 'a', '1');
+  }
+  expect(seen).toMatchObject([{ revision: 1, isGap: true }, { changes: [{ key: 'a' }] }]);
 });
 
 test('a user may watch the keys of their role, also after a refused watch of all', async () => {

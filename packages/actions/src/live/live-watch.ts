@@ -1,14 +1,15 @@
 import { once } from 'node:events';
-import { asText, isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import { isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
 import type { LiveChanges } from './schemas/live-admin.ts';
 import type { IEvent, IWatchResponse, Watcher } from 'etcd3';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
+import { shownText } from '../browse/keys/show-value.ts';
 import type { ChangesEvent, WatchStart } from './live.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 /** Maximum number of changes to queue for a slow reader. Further changes are counted, but dropped. */
-const QUEUED_MAX = 2_000;
-const TEXT_MAX = 300;
+const QUEUED_MAX = 10_000;
+const TEXT_BYTES_MAX = 300;
 
 type Change = LiveChanges['changes'][number];
 
@@ -20,14 +21,15 @@ export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: Watc
   const range = rangeOf(prefix);
   let newest: number;
   try {
-    newest = await readableRevision(etcd, range);
+    newest = await readableRevision(etcd, range, { serializable: after === undefined });
   } catch (error) {
     // A reconnect (`after` is set) ends without an error, so that the browser keeps reconnecting until etcd responds.
     if (after === undefined || isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
     return;
   }
-  let isGap = false;
-  let from = (after === undefined ? newest : Number(after)) + 1;
+  // A cluster that is behind the browser was restored. A watch of its future revision would silently skip the writes up to that one.
+  const isGap = Number(after) > newest;
+  let from = (after === undefined || isGap ? newest : Number(after)) + 1;
   // An empty event tells the browser the revision from which to reconnect.
   yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap });
   while (!signal.aborted) {
@@ -36,8 +38,7 @@ export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: Watc
     try {
       while (!signal.aborted && queue.end === undefined) {
         const changes = await queue.take(signal);
-        if (changes !== undefined) yield eventOf({ ...changes, isGap });
-        isGap = false;
+        if (changes !== undefined) yield eventOf({ ...changes, isGap: false });
       }
     } finally {
       void watcher.cancel().catch(() => undefined);
@@ -45,8 +46,7 @@ export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: Watc
     if (queue.end !== 'compacted') return;
     // The revision to continue from is compacted. Skip to the present, and report the gap.
     from = (await etcd.revision()) + 1;
-    isGap = true;
-    yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap });
+    yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap: true });
   }
 }
 
@@ -67,11 +67,16 @@ function rangeOf(prefix: string): WatchedRange {
 
 /**
  * Checks that the user may read the whole range, and returns the newest revision. The range is put in the failure branch of a transaction
- * that always succeeds, so etcd checks the permission without reading any key.
+ * that always succeeds, so etcd checks the permission without reading any key. With `serializable`, a lagging member may return an
+ * older revision.
  * @throws EtcdOpsError ETCD_...
  */
-async function readableRevision(etcd: LiveEtcd, { start: key, end }: WatchedRange): Promise<number> {
-  const failure = [{ request_range: { key, range_end: end, serializable: true } }];
+async function readableRevision(
+  etcd: LiveEtcd,
+  { start: key, end }: WatchedRange,
+  { serializable }: { serializable: boolean },
+): Promise<number> {
+  const failure = [{ request_range: { key, range_end: end, serializable } }];
   const { header } = await etcd.call('Watch', async ({ kv }, options) => await kv.txn({ failure }, options), {
     needs: 'read access to all these keys',
   });
@@ -136,12 +141,19 @@ class ChangeQueue {
 
 function changeOf({ type, kv }: IEvent): Change {
   const { key, value, mod_revision: modRevision, create_revision: createRevision } = kv;
-  const text = isSecretKey(key) || isSecretValue(value) ? undefined : asText(value.subarray(0, TEXT_MAX));
   return {
     revision: Number(modRevision),
     key: keyText(key),
     bytes: value.length,
     action: type === 'Delete' ? 'deleted' : modRevision === createRevision ? 'created' : 'changed',
-    ...(text === undefined || text === '' ? {} : { text }),
+    ...(value.length === 0 ? {} : isSecretKey(key) || isSecretValue(value) ? { isHidden: true } : beginningOf(value)),
   };
+}
+
+function beginningOf(value: Buffer): Pick<Change, 'text' | 'isCut'> {
+  let end = Math.min(value.length, TEXT_BYTES_MAX);
+  // Do not cut before a continuation byte (10xxxxxx), which is inside a UTF-8 character. A character has at most three of them.
+  while (end > TEXT_BYTES_MAX - 3 && ((value[end] ?? 0) & 0xc0) === 0x80) end--;
+  const text = shownText(value.subarray(0, end));
+  return text === undefined ? {} : { text, ...(end < value.length && { isCut: true }) };
 }

@@ -12,6 +12,7 @@ import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import { LiveChangeError } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
+import { decimalOf } from './live-leases.ts';
 
 const EXAMPLES_MAX = 5;
 /** The deletion of a prefix can be undone only up to this number of keys, because they must be written back in a few requests. */
@@ -42,8 +43,9 @@ export class LiveWrites {
   }
 
   /** Applies all changes in one transaction, or none. */
-  async write(changes: readonly LiveChange[], { reveals }: UndoOptions): Promise<LiveWriteAnswer> {
+  async write(wanted: readonly LiveChange[], { reveals }: UndoOptions): Promise<LiveWriteAnswer> {
     this.#requireWriter();
+    const changes = await this.#withoutEndedLeases(wanted);
     const keys = changes.map(({ key }) => keyBytes(key));
     for (const key of keys) if ((await this.#owners.ownerOf(key)) !== undefined) throw new LiveChangeError('KEY_OWNED');
     const compare = keys.map((key, index): ICompare => ({
@@ -120,6 +122,28 @@ export class LiveWrites {
     return { outcome: 'done', revision: Number(answer.header.revision), keys: Number(deleted), undo };
   }
 
+  /**
+   * Checks the leases that the changes name, and removes those that have ended and are optional.
+   * @throws LiveChangeError LEASE_ENDED
+   */
+  async #withoutEndedLeases(changes: readonly LiveChange[]): Promise<LiveChange[]> {
+    const ended = new Set<string | undefined>();
+    for (const lease of new Set(changes.map((change) => change.put && change.lease))) {
+      if (lease === undefined || decimalOf(lease) === '0') continue;
+      const { TTL } = await this.#etcd.call(
+        'LeaseTimeToLive',
+        async ({ leaseClient }, options) => await leaseClient.leaseTimeToLive({ ID: decimalOf(lease) }, options),
+        { writes: true },
+      );
+      if (Number(TTL) < 0) ended.add(lease);
+    }
+    return changes.map((change) => {
+      if (!ended.has(change.lease)) return change;
+      if (change.isLeaseOptional !== true) throw new LiveChangeError('LEASE_ENDED');
+      return { ...change, lease: '0' };
+    });
+  }
+
   /** Returns whether the deletion of a prefix can be undone: the user may see the deleted values, and they are small enough to return. */
   async #canUndelete(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
     let bytes = 0;
@@ -162,7 +186,7 @@ function operationOf(key: Buffer, value: Buffer | undefined, { lease, expect }: 
       key,
       value,
       prev_kv: true,
-      ...(keepsLease ? { ignore_lease: true } : { lease: BigInt(`0x${lease ?? '0'}`).toString() }),
+      ...(keepsLease ? { ignore_lease: true } : { lease: decimalOf(lease ?? '0') }),
     },
   };
 }
@@ -175,7 +199,7 @@ function undoOf(
   const expect = put === undefined ? 0 : revision;
   // The key did not exist, so the undo is a deletion, which is a change without `put`.
   if (before === undefined || before === null) return { key, expect };
-  const previousLease = BigInt(before.lease).toString(16);
+  const previousLease = BigInt.asUintN(64, BigInt(before.lease)).toString(16);
   return {
     key,
     expect,

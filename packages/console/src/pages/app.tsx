@@ -196,8 +196,9 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
   const mayLackQuorum = needsQuorum && (live === undefined || liveError !== null);
   const { outages } = usePresentMembers(cluster, mayLackQuorum);
   document.title = `${cluster} – etcd-ops`;
-  // A page with unsaved text is never replaced.
-  if (mayLackQuorum && outages.length > 0 && unsavedHash() === undefined) {
+  // A page with unsaved text is never replaced. Neither is a running watch, which would lose its rows and its position.
+  const isWatching = page === 'watch' && live !== undefined;
+  if (mayLackQuorum && outages.length > 0 && unsavedHash() === undefined && !isWatching) {
     return <OutagePage route={route} timeline={timeline} outages={outages} />;
   }
   // The overview and a fleet's restore page can be shown before the timeline has loaded.

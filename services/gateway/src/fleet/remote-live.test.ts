@@ -91,3 +91,12 @@ test('a watch of keys that do not change misses nothing when etcd compacts older
   expect(events).toEqual([eventAt(5), eventAt(95), eventAt(200, true)]);
   expect(asked).toEqual([undefined, '5', '5', '90', '95']);
 });
+
+test('a resumed watch of keys that do not change reports that etcd responds again', async () => {
+  const answers = [false, false, true].map((hasEnded) => ({ events: [], quietUntil: '90', hasEnded }));
+  const live = liveWith(() => ({ answer: answers.shift() }));
+  const { signal } = new AbortController();
+  const events: object[] = [];
+  for await (const event of live().watch({ prefix: 'a', after: '5', signal })) events.push(event);
+  expect(events).toEqual([{ id: '5', data: { revision: 5, changes: [], lost: 0, isGap: false } }]);
+});

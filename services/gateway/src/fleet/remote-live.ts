@@ -49,7 +49,7 @@ export class RemoteLive implements Live {
   };
 
   readonly leases: Live['leases'] = {
-    list: async () => await this.#callRestorer('leases'),
+    list: async (query) => await this.#callRestorer('leases', query),
     act: async (action) => await this.#callRestorer('changeLease', action),
   };
 
@@ -70,6 +70,7 @@ export class RemoteLive implements Live {
     let position = after;
     /** The position up to which the previous response found no changes under the prefix. */
     let unchangedUpTo: string | undefined;
+    let isResuming = after !== undefined;
     while (!signal.aborted) {
       let changes: WatchedChanges;
       try {
@@ -87,6 +88,11 @@ export class RemoteLive implements Live {
         continue;
       }
       unchangedUpTo = changes.quietUntil;
+      // An empty event shows the browser that etcd responds again.
+      if (isResuming && changes.events.length === 0 && !changes.hasEnded) {
+        yield { id: after!, data: { revision: Number(after), changes: [], lost: 0, isGap: false } };
+      }
+      isResuming = false;
       for (const event of changes.events) {
         yield event;
         position = event.id;

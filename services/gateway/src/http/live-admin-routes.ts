@@ -1,6 +1,7 @@
 import {
   leaseActedSchema,
   leaseActionSchema,
+  liveLeasesQuerySchema,
   liveLeasesSchema,
   liveMembersSchema,
   liveUsersSchema,
@@ -39,7 +40,8 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       },
       (request, reply) => {
         const live = liveIn(clusters, request.params);
-        sendEvents(request, reply, (start) => live.watch({ ...start, prefix: request.query.prefix }));
+        const { prefix, after } = request.query;
+        sendEvents(request, reply, (start) => live.watch({ ...start, prefix, after: start.after ?? after }));
       },
     );
     app.get(
@@ -54,9 +56,12 @@ export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
       '/leases',
       {
         config: { needs: 'see', values: 'none', clusters: 'own' },
-        schema: clusterAnswer('Lists up to 500 leases with their keys, sorted by expiry', liveLeasesSchema),
+        schema: {
+          ...clusterAnswer('Lists up to 500 leases with their keys, sorted by expiry', liveLeasesSchema),
+          querystring: liveLeasesQuerySchema,
+        },
       },
-      async ({ params }) => await liveIn(clusters, params).leases.list(),
+      async ({ params, query }) => await liveIn(clusters, params).leases.list(query),
     );
     app.post(
       '/leases',

@@ -122,7 +122,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
         config: { needs: 'read', values: valuesInHistory, clusters: 'own' },
         schema: {
           ...clusterAnswer('Lists the versions of a key that etcd still has', liveHistorySchema),
-          querystring: liveValueQuerySchema.pick({ key: true }),
+          querystring: liveValueQuerySchema.pick({ key: true, revision: true }),
         },
       },
       async ({ params, query }) => await liveIn(clusters, params).keys.history(query),

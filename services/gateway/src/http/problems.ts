@@ -22,12 +22,19 @@ const STATUS_OF_EXIT: Readonly<Record<number, number>> = {
   13: 403,
 };
 
+/** The usual remedy of ETCD_COMPACTED is meant for the capture, which continues by itself. */
+const COMPACTED_REMEDY = {
+  en: 'Refresh the page to read the current revision. Older values can be read only from the backups.',
+  zh: '请刷新页面以读取当前 revision。更早的 value 只能从备份中读取。',
+};
+
 /** Returns problem details as in RFC 9457. */
 export function problemOf(thrown: unknown, language: Language, describe: DescribeFailure): Problem {
   const error = firstFailure(thrown);
   if (isEtcdOpsError(error)) {
     const status = error.code === 'ETCD_AUTH' ? 403 : (STATUS_OF_EXIT[error.exitCode] ?? 500);
-    return problem(error.code, status, describe(language, error));
+    const described = problem(error.code, status, describe(language, error));
+    return error.code === 'ETCD_COMPACTED' ? { ...described, remedy: COMPACTED_REMEDY[language] } : described;
   }
   if (error instanceof LiveChangeError) return problemOf(new HttpProblem(error.code), language, describe);
   const { statusCode = 500, message } = error as FastifyError;

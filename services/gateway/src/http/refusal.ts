@@ -153,6 +153,15 @@ const REFUSALS = {
       zh: '请查看其 key，然后重新撤销。',
     },
   },
+  LEASE_ENDED: {
+    status: 409,
+    message: { en: 'The lease does not exist; nothing was written', zh: '该租约不存在；未写入任何内容' },
+    why: {
+      en: 'The lease has expired or was revoked, or its ID is wrong.',
+      zh: '租约已到期或已被撤销，或者租约 ID 有误。',
+    },
+    remedy: { en: 'Write the key with another lease, or without one.', zh: '请改用其他租约写入该 key，或不使用租约。' },
+  },
   PLAN_TOO_LARGE: {
     status: 422,
     message: {

@@ -9,7 +9,7 @@ import {
   type JsonValue,
 } from '@etcd-ops/kubernetes/objects';
 import { isoTime } from '../sources/cluster-source.ts';
-import { readValue } from './show-value.ts';
+import { decodeValue, firstChanges } from './show-value.ts';
 
 const VERSIONS_DEFAULT = 200;
 const CHANGES_SHOWN = 5;
@@ -43,13 +43,13 @@ export async function describeHistory(
   let isSecret = false;
   let previousUid: string | undefined;
   for (const { revision, put, storedBytes, reachedMs, isTimeClose, timeline: entryTimeline } of pageAndPredecessor) {
-    const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put);
-    isSecret ||= shown?.kind === 'Secret';
+    const { fields, kind } = put === undefined ? {} : decodeValue(put.value);
+    isSecret ||= kind === 'Secret';
     const isUpdate = put !== undefined && put.createRevision !== revision;
     // These are set only for a Kubernetes object, whose value has a `kind`.
     const [previousObject, object] = [
       isUpdate ? objectOf(previousFields) : undefined,
-      shown?.kind === undefined ? undefined : objectOf(fields),
+      kind === undefined ? undefined : objectOf(fields),
     ];
     const lacksPrevious = isUpdate && previousObject === undefined;
     // `managersOf` names the clients that made this write. For an update, it needs the previous object.
@@ -74,7 +74,7 @@ export async function describeHistory(
       ...isoTime(reachedMs),
       action: put === undefined ? 'deleted' : isUpdate ? 'changed' : 'created',
       bytes: put === undefined ? 0 : storedBytes,
-      changes: changes.slice(0, CHANGES_SHOWN),
+      ...firstChanges(changes, CHANGES_SHOWN),
       ...(managers.length === 0 ? {} : { managers }),
     });
     previousFields = fields;

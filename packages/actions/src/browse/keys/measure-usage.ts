@@ -18,9 +18,20 @@ export async function measureUsage(
   before: Moment | undefined,
   { level, limit }: { level: UsageLevel; limit: number },
 ): Promise<Usage> {
+  return await sumUpUsage({ level, limit, compares: before !== undefined }, async (count) => {
+    if (before === undefined) await moment.visitRows(level.range, (rows) => count(usageOf(rows)));
+    else for await (const item of usageItems(moment, before, level.range)) count(item);
+  });
+}
+
+/** Sums up the keys that `visit` passes to `count` in ascending order. `compares` ranks the entries by their change in size. */
+export async function sumUpUsage(
+  { level, limit, compares }: { level: UsageLevel; limit: number; compares: boolean },
+  visit: (count: (item: Sum & { key: Buffer }) => void) => Promise<void>,
+): Promise<Usage> {
   const total = emptySum();
   const largest = new LargestFirst<Measured>(limit, ({ sum: { liveBytes, liveBytesBefore } }) =>
-    before === undefined ? liveBytes : Math.abs(liveBytes - liveBytesBefore),
+    compares ? Math.abs(liveBytes - liveBytesBefore) : liveBytes,
   );
   // The totals of the entries that may still get more keys. A single key needs no total, and is ranked at once.
   const openSums = new Map<LevelPart, Sum>();
@@ -28,7 +39,7 @@ export async function measureUsage(
     for (const [part, sum] of openSums) if (sum.keys + sum.keysBefore > 0) largest.add({ part, sum });
     openSums.clear();
   };
-  const countItem = (item: UsageItem): void => {
+  const countItem = (item: Sum & { key: Buffer }): void => {
     const part = level.partOf(item.key);
     if (part === undefined) return;
     addTo(total, item);
@@ -43,11 +54,10 @@ export async function measureUsage(
     addTo(sum, item);
     openSums.set(part, sum);
   };
-  if (before === undefined) await moment.visitRows(level.range, (rows) => countItem(usageOf(rows)));
-  else for await (const item of usageItems(moment, before, level.range)) countItem(item);
+  await visit(countItem);
   rankOpenSums();
   const shown = largest.list();
-  const amounts = (sum: Sum): UsageAmounts => amountsOf(sum, before !== undefined);
+  const amounts = (sum: Sum): UsageAmounts => amountsOf(sum, compares);
   return {
     path: level.path,
     total: amounts(total),

@@ -2,7 +2,7 @@ import { keyAfter, keyBytes, keyText, monotonicMs, type KeyValue, type Moment } 
 import { withoutCompression } from '@etcd-ops/kubernetes/objects';
 import type { SearchPage, SearchQuery, ValueSearchQuery } from '../schemas/moments.ts';
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
-import { readValue } from './show-value.ts';
+import { decodeValue } from './show-value.ts';
 
 /** The time limit for one page of search results. When it expires, the matches found so far are returned. */
 const PAGE_MS_MAX = 500;
@@ -47,7 +47,7 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
     const found = wanted.exec(text);
     if (found === null) return false;
     // Secrets get no excerpt. The value is checked as well as the key, because a copy of a Secret may be stored under any key.
-    if (isSecretKey(pair.key) || readValue(pair).shown.kind === 'Secret') return query.secrets;
+    if (isSecretKey(pair.key) || decodeValue(pair.value).kind === 'Secret') return query.secrets;
     // Any object may name the kind Secret, for example as its owner. Such a value is found by all users, but also gets no excerpt.
     if (isSecretValue(pair.value)) return true;
     const [start, end] = [found.index, found.index + found[0].length];

@@ -55,3 +55,13 @@ test('a compressed object is shown and searched, and a compressed Secret stays s
   const found = await searchValues({ range }, { text: 'needle', limit: 9, secrets: false });
   expect(found.keys).toEqual(['ConfigMap']);
 });
+
+test('a value of any size is whole, and a large copy of a Secret is still recognised', () => {
+  const text = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', data: { a: 'x'.repeat(3_000_000) } });
+  const { shown } = readValue(pairOf(text));
+  expect([shown.kind, shown.text === text, shown.hex.length]).toEqual(['Secret', true, 2 * text.length]);
+});
+
+test('the YAML of a value quotes what Kubernetes would read as another type', () => {
+  expect(readValue(pairOf('{"on":"no","cpu":"100m"}')).shown.yaml).toBe('"on": "no"\ncpu: 100m\n');
+});

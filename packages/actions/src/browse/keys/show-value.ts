@@ -1,10 +1,11 @@
 import { asText, type KeyValue } from '@etcd-ops/core';
-import type { ShownValue } from '../schemas/values.ts';
+import type { FieldChange, ShownValue, Value } from '../schemas/values.ts';
 import { formatJson, isCompressed, parseJson, readStoredObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
-import { formatYaml, withWrittenNumbers } from './written-json.ts';
+import { formatYaml } from '../../yaml/index.ts';
+import { withWrittenNumbers } from './written-json.ts';
 
-const TEXT_BYTES_MAX = 1_000_000;
-const HEX_BYTES_MAX = 4_096;
+/** Larger values are not also formatted as JSON and YAML, which takes about a second per MB. By default, etcd accepts 1.5 MiB. */
+const FORMATTED_BYTES_MAX = 2 * 1024 * 1024;
 /** The magic number with which the Kubernetes API server begins an object that it stores as protobuf. */
 const OBJECT_PREFIX = 'k8s\0';
 /** The self-describing tag with which a CBOR object begins. */
@@ -17,15 +18,12 @@ export interface ReadValue {
   fields: JsonValue | undefined;
 }
 
-/** Decodes a stored value into the formats that the console shows, such as text, JSON and YAML. */
+/** Decodes a whole stored value into the formats that the console shows, such as text, JSON and YAML. */
 export function readValue(pair: KeyValue): ReadValue {
   const { value, lease, modRevision, createRevision, version } = pair;
-  const isCut = value.length > TEXT_BYTES_MAX;
-  const { fields: parsed, ...form } = detectEncoding(value);
-  const isJson = parsed !== undefined && form.stored === 'json';
-  // Parsing can change how a number is written, so the numbers are taken from the stored text.
-  const fields = isJson ? withWrittenNumbers(parsed, Buffer.from(value).toString()) : parsed;
-  const text = shownText(isCut ? withoutCutCharacter(value.subarray(0, TEXT_BYTES_MAX)) : value);
+  const { fields, ...form } = decodeValue(value);
+  const text = shownText(value);
+  const isFormatted = fields !== undefined && value.length <= FORMATTED_BYTES_MAX;
   return {
     fields,
     shown: {
@@ -33,20 +31,28 @@ export function readValue(pair: KeyValue): ReadValue {
       createRevision,
       version,
       bytes: value.length,
-      isCut,
+      isCut: false,
       ...(lease === 0n ? {} : { lease: lease.toString(16) }),
       ...form,
       stored: form.stored ?? (text === undefined ? 'binary' : 'text'),
       ...(text === undefined ? {} : { text }),
-      ...(fields === undefined
-        ? {}
-        : {
-            json: formatJson(fields, 2),
-            yaml: formatYaml(fields),
-          }),
-      hex: Buffer.from(value.subarray(0, HEX_BYTES_MAX)).toString('hex'),
+      ...(isFormatted ? { json: formatJson(fields, 2), yaml: formatYaml(fields) } : {}),
+      hex: Buffer.from(value).toString('hex'),
     },
   };
+}
+
+/** Returns the kind and the fields of a value, without the cost of formatting them. */
+export function decodeValue(value: Uint8Array): Form {
+  const form = detectEncoding(value);
+  if (form.fields === undefined || form.stored !== 'json') return form;
+  // Parsing can change how a number is written, so the numbers are taken from the stored text.
+  return { ...form, fields: withWrittenNumbers(form.fields, Buffer.from(value).toString()) };
+}
+
+/** Returns the first changed fields, and the number of the others. */
+export function firstChanges(all: readonly FieldChange[], max: number): Pick<Value, 'changes' | 'moreChanges'> {
+  return { changes: all.slice(0, max), ...(all.length > max && { moreChanges: all.length - max }) };
 }
 
 /** Returns the metadata of a value without its content. */
@@ -54,7 +60,7 @@ export function withoutContent({ text: _text, json: _json, yaml: _yaml, ...facts
   return { ...facts, hex: '' };
 }
 
-/** How a value is encoded, and what could be decoded from it. It is empty for plain text, unknown binary data and oversized values. */
+/** How a value is encoded, and what could be decoded from it. It is empty for plain text and unknown binary data. */
 interface Form {
   stored?: ShownValue['stored'];
   kind?: string;
@@ -63,7 +69,6 @@ interface Form {
 }
 
 function detectEncoding(value: Uint8Array): Form {
-  if (value.length > TEXT_BYTES_MAX) return {};
   const head = Buffer.from(value.subarray(0, OBJECT_PREFIX.length)).toString('latin1');
   if (head.startsWith('k8s') || head.startsWith('{') || head.startsWith(CBOR_PREFIX) || isCompressed(value)) {
     const object = readStoredObject(Buffer.from(value));
@@ -93,7 +98,7 @@ const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const CONTROL = /(?![\n\r\t])\p{Cc}/u;
 
 /** Decodes a value as text for the console. It accepts direction marks and carriage returns, because the page makes them visible. */
-function shownText(value: Uint8Array): string | undefined {
+export function shownText(value: Uint8Array): string | undefined {
   const text = asText(value);
   if (text !== undefined) return text;
   try {
@@ -102,12 +107,4 @@ function shownText(value: Uint8Array): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Removes the last UTF-8 character, which truncating the value may have left incomplete. */
-function withoutCutCharacter(bytes: Uint8Array): Uint8Array {
-  let end = bytes.length;
-  // Skip the continuation bytes (10xxxxxx). The byte before them starts the character.
-  while (end > 0 && (bytes[end - 1]! & 0xc0) === 0x80) end--;
-  return bytes.subarray(0, Math.max(0, end - 1));
 }

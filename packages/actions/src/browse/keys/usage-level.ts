@@ -1,4 +1,4 @@
-import { EtcdOpsError, prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
+import { EtcdOpsError, prefixRange, type KeyRange } from '@etcd-ops/core';
 import type { Usage, UsagePart, UsageQuery } from '../schemas/usage.ts';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { childOf, itemOf } from './key-tree.ts';
@@ -26,13 +26,17 @@ export interface UsageLevel {
   isInOrder: boolean;
 }
 
+interface ListedKeys {
+  keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
+}
+
 type Level = Pick<UsageQuery, 'by' | 'node'>;
 
 /**
  * Returns the level of the usage map that a query specifies: its key range, and how its keys are grouped.
  * @throws EtcdOpsError USAGE for a `node` that does not come from an earlier response.
  */
-export async function usageLevel(moment: Pick<Moment, 'keys'>, { by, node }: Level): Promise<UsageLevel> {
+export async function usageLevel(moment: ListedKeys, { by, node }: Level): Promise<UsageLevel> {
   if (by === 'key') return levelOfFolder(await deepestFolder(moment, Buffer.from(node, 'base64url')));
   return levelOfObjects(by, namesIn(node));
 }
@@ -60,7 +64,7 @@ function levelOfFolder(prefix: Buffer): UsageLevel {
 }
 
 /** Skips folders that contain only a single subfolder, such as `/registry/`. */
-async function deepestFolder(moment: Pick<Moment, 'keys'>, from: Buffer): Promise<Buffer> {
+async function deepestFolder(moment: ListedKeys, from: Buffer): Promise<Buffer> {
   const firstOf = async (range: KeyRange): Promise<Buffer | undefined> => {
     for await (const { key } of moment.keys(range)) return key;
     return undefined;

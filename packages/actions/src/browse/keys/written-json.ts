@@ -1,11 +1,7 @@
 import type { JsonValue } from '@etcd-ops/kubernetes/objects';
-import { stringify, type ScalarTag } from 'yaml';
 
-/** Functions from the proposal "JSON.parse source text access", which Node implements but TypeScript's library does not declare yet. */
-const { rawJSON, isRawJSON } = JSON as unknown as {
-  rawJSON: (text: string) => unknown;
-  isRawJSON: (value: unknown) => value is { rawJSON: string };
-};
+/** A function from the proposal "JSON.parse source text access", which Node implements but TypeScript's library does not declare yet. */
+const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
 
 /** Matches numbers that `JSON.stringify` may spell differently: those with a fraction or an exponent, and negative zero. */
 const MAY_BE_REWRITTEN = /[:,[]\s*(?:-?\d+[.eE]|-0)/;
@@ -21,20 +17,4 @@ export function withWrittenNumbers(parsed: JsonValue, text: string): JsonValue {
       ? rawJSON(context.source)
       : value;
   return JSON.parse(text, keep) as JsonValue;
-}
-
-const WRITTEN_NUMBER: ScalarTag = {
-  tag: 'tag:yaml.org,2002:float',
-  default: true,
-  identify: isRawJSON,
-  resolve: Number,
-  stringify: ({ value }) => (isRawJSON(value) ? value.rawJSON : String(value)),
-};
-
-export function formatYaml(fields: JsonValue): string {
-  return stringify(fields, {
-    aliasDuplicateObjects: false,
-    lineWidth: 0,
-    customTags: (tags) => [WRITTEN_NUMBER, ...tags],
-  });
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { keySchema, momentIdSchema } from './common.ts';
+import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 
 /** Asks for one level of the console's usage map, which shows what takes up space. Its parts are kinds, namespaces, folders or keys. */
 export const usageQuerySchema = z.object({
@@ -13,7 +13,15 @@ export const usageQuerySchema = z.object({
 });
 export type UsageQuery = z.infer<typeof usageQuerySchema>;
 
-export const liveUsageQuerySchema = usageQuerySchema.omit({ since: true });
+export const liveUsageQuerySchema = usageQuerySchema.omit({ since: true }).extend({
+  notBefore: timeSchema
+    .exactOptional()
+    .describe('Reuse a measurement whose `asOf` is this time or later, instead of reading etcd again'),
+  wait: z
+    .literal('briefly')
+    .exactOptional()
+    .describe('If the measurement takes longer than a second, return only `progress`'),
+});
 export type LiveUsageQuery = z.infer<typeof liveUsageQuerySchema>;
 
 const amountsSchema = z.object({
@@ -38,6 +46,16 @@ export const usageSchema = z.object({
   total: amountsSchema,
   parts: z.array(partSchema).describe('Sorted by size, largest first; with `since`, by the change in size'),
   more: z.int().describe('The number of smaller parts that are not listed'),
-  isEstimated: z.boolean().describe('Whether the sizes are estimated from a sample of the keys'),
+  isEstimated: z.boolean().describe('Always false, because every key is measured'),
+  asOf: timeSchema.exactOptional().describe('For a running cluster, when the measurement began'),
+  revision: revisionSchema
+    .exactOptional()
+    .describe(
+      'For a running cluster, the measured revision. Absent if etcd compacted it, so that some keys were measured at a later one',
+    ),
+  progress: amountsSchema
+    .pick({ keys: true, bytes: true })
+    .exactOptional()
+    .describe('What has been read so far, if the measurement is unfinished. Repeat the request with `notBefore`'),
 });
 export type Usage = z.infer<typeof usageSchema>;

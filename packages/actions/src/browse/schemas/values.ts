@@ -25,8 +25,8 @@ export const shownValueSchema = z.object({
   text: z.string().exactOptional(),
   json: z.string().exactOptional(),
   yaml: z.string().exactOptional(),
-  hex: z.string().describe('The first bytes, as two hexadecimal digits each'),
-  isCut: z.boolean().describe('The value is too large to show in full, so `text` and `hex` contain only its beginning'),
+  hex: z.string().describe('The whole value, as two hexadecimal digits for each byte'),
+  isCut: z.boolean().describe('Always false, because every format contains the whole value'),
 });
 export type ShownValue = z.infer<typeof shownValueSchema>;
 
@@ -37,10 +37,13 @@ const fieldChangeSchema = z.object({
 });
 export type FieldChange = z.infer<typeof fieldChangeSchema>;
 
+const moreChangesSchema = z.int().exactOptional().describe('The number of changed fields that `changes` does not list');
+
 export const valueSchema = z.object({
   value: shownValueSchema.exactOptional().describe('Absent if the key did not exist'),
   since: shownValueSchema.exactOptional(),
   changes: z.array(fieldChangeSchema).describe('The fields that differ, if the values are structured data'),
+  moreChanges: moreChangesSchema,
   isEqual: z.literal(true).exactOptional().describe('Both values have the same bytes'),
   isHidden: z.literal(true).exactOptional().describe('The value is a Secret, and its content is omitted'),
 });
@@ -66,6 +69,7 @@ export const historySchema = z.object({
         action: z.enum(['created', 'changed', 'deleted']),
         bytes: z.int(),
         changes: z.array(fieldChangeSchema),
+        moreChanges: moreChangesSchema,
         managers: z
           .array(z.string())
           .exactOptional()

@@ -9,6 +9,7 @@ export {
   type UserAction,
   leaseActedSchema,
   leaseActionSchema,
+  liveLeasesQuerySchema,
   liveLeasesSchema,
   liveMembersSchema,
   liveUsersSchema,

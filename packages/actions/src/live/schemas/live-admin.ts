@@ -2,6 +2,11 @@ import { z } from 'zod';
 import { keySchema, revisionSchema, timeSchema } from '../../browse/schemas/common.ts';
 import { leaseIdSchema } from './live.ts';
 
+export const liveLeasesQuerySchema = z.object({
+  id: leaseIdSchema.exactOptional().describe('List only this lease, with all its keys'),
+});
+export type LiveLeasesQuery = z.infer<typeof liveLeasesQuerySchema>;
+
 export const liveLeasesSchema = z.object({
   asOf: timeSchema,
   leases: z.array(
@@ -10,7 +15,7 @@ export const liveLeasesSchema = z.object({
       ttl: z.int().describe('Seconds left'),
       granted: z.int().describe('The TTL in seconds after each renewal'),
       keys: z.int().describe('The number of keys that are deleted when the lease expires'),
-      examples: z.array(keySchema),
+      examples: z.array(keySchema).describe('The first five keys, or all keys if the request has `id`'),
     }),
   ),
   more: z.int().describe('The number of leases that are not listed'),
@@ -84,7 +89,14 @@ export const userActionSchema = z.discriminatedUnion('action', [
 ]);
 export type UserAction = z.input<typeof userActionSchema>;
 
-export const liveWatchQuerySchema = z.object({ prefix: z.string().max(262_144).default('') });
+export const liveWatchQuerySchema = z.object({
+  prefix: z.string().max(262_144).default(''),
+  after: z
+    .string()
+    .regex(/^\d{1,16}$/)
+    .exactOptional()
+    .describe('Continue after this revision. The header Last-Event-ID takes precedence'),
+});
 
 /** One message of a watch, with its changes in revision order. */
 export const liveChangesSchema = z.object({
@@ -96,10 +108,16 @@ export const liveChangesSchema = z.object({
       action: z.enum(['created', 'changed', 'deleted']),
       bytes: z.int(),
       text: z.string().exactOptional().describe('The beginning of the value; absent if it is not text, or is a Secret'),
+      isCut: z.literal(true).exactOptional().describe('`text` is not the whole value'),
+      isHidden: z.literal(true).exactOptional().describe('The value is a Secret'),
     }),
   ),
-  lost: z.int().describe('The number of earlier changes that were dropped because the reader was too slow'),
-  isGap: z.boolean().describe('Earlier changes are missing, because etcd has compacted them'),
+  lost: z
+    .int()
+    .describe('The number of further changes up to `revision` that were dropped because the reader was too slow'),
+  isGap: z
+    .boolean()
+    .describe('Changes up to `revision` may be missing, because etcd has compacted them or was restored'),
 });
 export type LiveChanges = z.infer<typeof liveChangesSchema>;
 

@@ -29,12 +29,22 @@ export type LiveTreeQuery = z.infer<typeof liveTreeQuerySchema>;
 export const liveSearchQuerySchema = searchQuerySchema.extend({ revision: atRevision });
 export type LiveSearchQuery = z.infer<typeof liveSearchQuerySchema>;
 
-export const liveValueQuerySchema = z.object({ key: keySchema, revision: atRevision });
+export const liveValueQuerySchema = z.object({
+  key: keySchema,
+  revision: atRevision,
+  known: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .exactOptional()
+    .describe('Omit the value if the key still has this mod revision'),
+});
 export type LiveValueQuery = z.infer<typeof liveValueQuerySchema>;
 
 export const liveValueSchema = z.object({
   revision: revisionSchema.describe("The cluster's revision at the time of the read"),
-  value: shownValueSchema.exactOptional().describe('Absent if the key does not exist'),
+  value: shownValueSchema.exactOptional().describe('Absent if the key does not exist, or with `isUnchanged`'),
+  isUnchanged: z.literal(true).exactOptional().describe('The key still has the mod revision `known`'),
   isHidden: z.boolean().describe('The value is a Secret, whose content only `secret-value` returns'),
   owner: z
     .object({
@@ -48,6 +58,7 @@ export type LiveValue = z.infer<typeof liveValueSchema>;
 
 export const liveHistorySchema = historySchema.pick({ versions: true }).extend({
   begins: z.enum(['created', 'compacted', 'cut', 'unknown']).describe('Why there are no older versions'),
+  next: revisionSchema.exactOptional().describe('If the list is cut, the `revision` at which it continues'),
 });
 export type LiveHistory = z.infer<typeof liveHistorySchema>;
 
@@ -81,6 +92,7 @@ export const liveChangeSchema = z.strictObject({
   expect: revisionSchema.describe('The expected mod revision of the key; 0 if the key must not exist'),
   put: contentSchema.exactOptional().describe('The new value; if absent, the key is deleted'),
   lease: leaseIdSchema.exactOptional().describe('If absent, an existing key keeps its lease, and a new key has none'),
+  isLeaseOptional: z.boolean().exactOptional().describe('If `lease` has ended, write the key without a lease'),
 });
 export type LiveChange = z.infer<typeof liveChangeSchema>;
 

@@ -12,6 +12,10 @@ export class ApiProblem extends Error {
   }
 }
 
+export function isCompacted(error: unknown): boolean {
+  return error instanceof ApiProblem && error.problem.code === 'ETCD_COMPACTED';
+}
+
 /** The root path of the console. It is derived from this script's URL in `assets/`, because a proxy may serve the console at any path. */
 export const ROOT_PATH = new URL(import.meta.url).pathname.replace(/assets\/[^/]*$/, '');
 

@@ -181,7 +181,6 @@ export const TEXTS_EN = {
   noLease: 'no lease',
   written: (times: number, since: number) =>
     `written ${times.toLocaleString('en')} times since revision ${since.toLocaleString('en')}`,
-  cut: 'Only the beginning of the value is shown.',
   nowIs: (name: string) => `On this page, “Now” means the backup from ${name}.`,
   useNewer: 'Use the newest',
   compareNow: 'Compare with now',
@@ -198,6 +197,13 @@ export const TEXTS_EN = {
   cameBy: (name: string) => `This key was created after the chosen point in time. Its value at ${name}:`,
   cameLater: 'This key was created after the chosen point in time. Its current value:',
   showAllLines: (value: number) => `Show all ${value.toLocaleString('en')} lines`,
+  firstLines: (shown: number, all: number) =>
+    `The first ${shown.toLocaleString('en')} of ${count(all, 'line')} are shown.`,
+  showRestOfDiff: (value: number) => `Show the remaining ${count(value, 'line')}`,
+  lastLineBreak: 'Only one of the values ends with a line break, which is shown as ⟨U+000A⟩.',
+  comparedAs: (wanted: string, shown: string) =>
+    `The values differ, but ${wanted} cannot show the difference. They are compared as ${shown}.`,
+  moreFields: (value: number) => `and ${value.toLocaleString('en')} more`,
   foldedFields: (value: number) => `managedFields: ${count(value, 'line')}`,
   secretHidden: 'The value of a Secret is hidden',
   showSecret: 'Show the value',

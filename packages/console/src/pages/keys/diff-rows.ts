@@ -10,7 +10,7 @@ export interface Part {
 
 export interface Line {
   number: number;
-  parts: Part[];
+  text: string;
 }
 
 /** Two lines side by side. Equal lines are not highlighted. */
@@ -22,12 +22,13 @@ export interface DiffRow {
 
 /** Longer lines are not compared word by word, which would take too long. */
 const WORD_DIFF_LENGTH_MAX = 2_000;
-/** The maximum number of edits to compute. Beyond it, all lines count as different. */
+/** The maximum number of edits to compute. Beyond it, the lines are compared by their position. */
 const EDITS_MAX = 5_000;
 
 /** Arranges two texts side by side, line by line. */
 export function diffRows(before: string, after: string): DiffRow[] {
-  const [beforeLines, afterLines] = [linesOf(before), linesOf(after)];
+  const showsLastBreak = differInLastBreak(before, after);
+  const [beforeLines, afterLines] = [linesOf(before, showsLastBreak), linesOf(after, showsLastBreak)];
   const changes = diffArrays(beforeLines, afterLines, { maxEditLength: EDITS_MAX }) ?? [
     { value: beforeLines, removed: true, added: false },
     { value: afterLines, removed: false, added: true },
@@ -38,7 +39,7 @@ export function diffRows(before: string, after: string): DiffRow[] {
     const { value, removed, added } = changes[index]!;
     if (!removed && !added) {
       for (const text of value) {
-        rows.push({ left: plainLine(++leftNumber, text), right: plainLine(++rightNumber, text), isEqual: true });
+        rows.push({ left: { number: ++leftNumber, text }, right: { number: ++rightNumber, text }, isEqual: true });
       }
       continue;
     }
@@ -50,33 +51,51 @@ export function diffRows(before: string, after: string): DiffRow[] {
     if (isReplaced) index++;
     for (let line = 0; line < Math.max(removedLines.length, addedLines.length); line++) {
       const [leftText, rightText] = [removedLines[line], addedLines[line]];
-      const [leftParts, rightParts] = markWords(leftText, rightText);
       rows.push({
-        left: leftText === undefined ? undefined : { number: ++leftNumber, parts: leftParts },
-        right: rightText === undefined ? undefined : { number: ++rightNumber, parts: rightParts },
-        isEqual: false,
+        left: leftText === undefined ? undefined : { number: ++leftNumber, text: leftText },
+        right: rightText === undefined ? undefined : { number: ++rightNumber, text: rightText },
+        isEqual: leftText === rightText,
       });
     }
   }
   return rows;
 }
 
-function linesOf(text: string): string[] {
-  return text === '' ? [] : text.replace(/\n$/, '').split('\n');
+/** Returns whether only one of two texts ends with a line break. Their lines alone would not show that. */
+export function differInLastBreak(before: string, after: string): boolean {
+  return before !== '' && after !== '' && before.endsWith('\n') !== after.endsWith('\n');
 }
 
-function plainLine(number: number, text: string): Line {
-  return { number, parts: [{ text, isDifferent: false }] };
+function linesOf(text: string, showsLastBreak = false): string[] {
+  return text === '' ? [] : text.replace(/\n$/, showsLastBreak ? '⟨U+000A⟩' : '').split('\n');
 }
 
-function markWords(before: string | undefined, after: string | undefined): [Part[], Part[]] {
-  if (before === undefined || after === undefined || before.length + after.length > WORD_DIFF_LENGTH_MAX) {
+/** Splits the two lines of a row into the parts that they share and those that differ. */
+export function markWords({ left, right }: DiffRow): [Part[], Part[]] {
+  const [before, after] = [left?.text, right?.text];
+  if (before === undefined || after === undefined) {
     return [[{ text: before ?? '', isDifferent: false }], [{ text: after ?? '', isDifferent: false }]];
   }
+  if (before.length + after.length > WORD_DIFF_LENGTH_MAX) return markMiddle(before, after);
   const words = diffWordsWithSpace(before, after);
   const side = (omitted: 'added' | 'removed', highlighted: 'added' | 'removed'): Part[] =>
     words.filter((word) => !word[omitted]).map((word) => ({ text: word.value, isDifferent: word[highlighted] }));
   return [side('added', 'removed'), side('removed', 'added')];
+}
+
+/** Marks everything between the common beginning and the common end of two lines. */
+function markMiddle(before: string, after: string): [Part[], Part[]] {
+  const [left, right] = [Array.from(before), Array.from(after)];
+  const shorter = Math.min(left.length, right.length);
+  let [start, end] = [0, 0];
+  while (start < shorter && left[start] === right[start]) start++;
+  while (start + end < shorter && left.at(-1 - end) === right.at(-1 - end)) end++;
+  const side = (characters: string[]): Part[] => [
+    { text: characters.slice(0, start).join(''), isDifferent: false },
+    { text: characters.slice(start, characters.length - end).join(''), isDifferent: true },
+    { text: characters.slice(characters.length - end).join(''), isDifferent: false },
+  ];
+  return [side(left), side(right)];
 }
 
 /** A group of consecutive rows. Groups of equal rows are folded. */
@@ -117,4 +136,17 @@ export function foldedDiff(before: string, after: string, form: Form | undefined
     { rows: rows.slice(from, to), isFolded: true, isManagedFields: true },
     ...foldEqual(rows.slice(to)),
   ];
+}
+
+/** Keeps the groups up to the first `max` rows that are not folded. `omitted` counts all rows after them. */
+export function firstRows(folds: readonly Fold[], max: number): { shown: Fold[]; omitted: number } {
+  const shown: Fold[] = [];
+  let [left, omitted] = [max, 0];
+  for (const fold of folds) {
+    const rows = left > 0 && fold.isFolded ? fold.rows : fold.rows.slice(0, left);
+    if (rows.length > 0) shown.push({ ...fold, rows });
+    if (!fold.isFolded) left -= rows.length;
+    omitted += fold.rows.length - rows.length;
+  }
+  return { shown, omitted };
 }

@@ -66,7 +66,7 @@ function idOf({ revision, timeline }: Version): string {
   return `${revision}@${timeline}`;
 }
 
-function diffHref(route: ClusterRoute, version: Version, previous: Version | undefined): string | undefined {
+export function diffHref(route: ClusterRoute, version: Version, previous: Version | undefined): string | undefined {
   if (previous === undefined || version.action !== 'changed') return undefined;
   return hrefOf({ ...route, at: idOf(previous), since: idOf(version) });
 }
@@ -77,8 +77,9 @@ export function VersionRow(props: {
   onChoose: () => void;
   /** The URL of the diff between this version and the previous one. */
   changed?: string | undefined;
+  note?: string | undefined;
 }): ReactNode {
-  const { version, isCurrent, onChoose, changed } = props;
+  const { version, isCurrent, onChoose, changed, note } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   const nameOf = useMomentName();
@@ -90,7 +91,7 @@ export function VersionRow(props: {
         <strong>{version.isTimeClose || version.time === undefined ? momentName : texts.before(momentName)}</strong>
         {version.time !== undefined && <code>{version.revision.toLocaleString(language)}</code>}
         <span>
-          {[describeVersion(version, texts), changeLine({ managers: version.managers }, language)]
+          {[describeVersion(version, texts), changeLine({ managers: version.managers }, language), note]
             .filter(Boolean)
             .join(COMMA[language])}
         </span>
@@ -101,12 +102,15 @@ export function VersionRow(props: {
 }
 
 /** Describes a change: by its size if no fields are known, by the fields' names, or for a single field by its old and new value. */
-function describeVersion({ action, changes, bytes }: Version, texts: Texts): string {
+function describeVersion({ action, changes, moreChanges, bytes }: Version, texts: Texts): string {
   if (action === 'created') return texts.created;
   if (action === 'deleted') return texts.deleted;
   const [first, ...others] = changes;
   if (first === undefined) return texts.otherBytes(formatBytes(bytes));
   const names = shortPaths(changes.map(({ path }) => path));
-  if (others.length > 0) return names.join(', ');
+  if (others.length > 0) {
+    const listed = readable(names.join(', '));
+    return moreChanges === undefined ? listed : `${listed} ${texts.moreFields(moreChanges)}`;
+  }
   return `${names[0]} ${readable(first.before ?? texts.absent)} → ${readable(first.after ?? texts.removed)}`;
 }

@@ -2,6 +2,7 @@ import { asyncDataLoaderFeature, hotkeysCoreFeature, type ItemInstance, type Tre
 import { useTree } from '@headless-tree/react';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { useContext, useEffect, useRef, useState, type KeyboardEvent, type ReactNode, type RefObject } from 'react';
+import { isCompacted } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useIsMounted } from '../base/use-is-mounted.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -28,6 +29,7 @@ interface KeyTreeProps {
   selected: string | undefined;
   onKey: (key: string) => void;
   onFolder: (row: TreeRow) => void;
+  onCompacted?: () => void;
   /** The selection of keys to undelete, which the space bar toggles. It is undefined where keys cannot be undeleted. */
   picking?: Picking | undefined;
   /** The state that preserves the open and chosen folders when the tree is reloaded, even at another point in time. */
@@ -104,7 +106,13 @@ interface Rows {
  * selects the chosen folder again with its fresh data. A folder's row has a `node`, and a key's row has a `key`.
  */
 function useRows(
-  { source, onKey, onFolder, browsing: { opened, folder: chosenFolder, target, chosen: chosenKey } }: KeyTreeProps,
+  {
+    source,
+    onKey,
+    onFolder,
+    onCompacted,
+    browsing: { opened, folder: chosenFolder, target, chosen: chosenKey },
+  }: KeyTreeProps,
   scrollTo: RefObject<(index: number) => void>,
 ): Rows {
   const texts = useTexts();
@@ -137,8 +145,9 @@ function useRows(
       reselectFolder(rows);
       return rows;
     } catch (failure) {
-      // Collapse the failed folder, so that a retry can show the rest of the tree.
-      opened.current = opened.current.filter((id) => id !== folder.parent);
+      // Collapse the failed folder, so that a retry can show the rest of the tree. After a compaction, a newer revision can show it too.
+      if (!isCompacted(failure)) opened.current = opened.current.filter((id) => id !== folder.parent);
+      else onCompacted?.();
       setError(failure as Error);
       return [];
     } finally {

@@ -16,6 +16,9 @@ export function PlainText({ text, form }: { text: string; form?: Form }): ReactN
   const shown = showsAllLines ? lines : lines.slice(0, INITIAL_LINES_MAX + to - from);
   return (
     <>
+      {shown.length < lines.length && (
+        <p className="quiet small value-note">{texts.firstLines(shown.length, lines.length)}</p>
+      )}
       <pre className="plain" tabIndex={0}>
         {/* The index is the key, because lines have no other identity. */}
         {shown.map((line, index) => {

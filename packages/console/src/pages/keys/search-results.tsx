@@ -1,7 +1,7 @@
 import type { SearchPage } from '@etcd-ops/http-api';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useEffect, type ReactNode } from 'react';
-import { ask } from '../base/api.ts';
+import { ask, isCompacted } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -21,6 +21,7 @@ export function SearchResults(props: {
   inValues: boolean;
   selected: string | undefined;
   onKey: (key: string) => void;
+  onCompacted?: () => void;
 }): ReactNode {
   const { path, revision, inValues, selected, onKey } = props;
   const texts = useTexts();
@@ -47,6 +48,9 @@ export function SearchResults(props: {
   useEffect(() => {
     if (shouldFetchMore) void fetchNextPage();
   }, [shouldFetchMore, fetchNextPage]);
+  useEffect(() => {
+    if (isCompacted(error)) props.onCompacted?.();
+  }, [error]);
   if (search.error !== null) return <Failure error={search.error} onRetry={() => void search.refetch()} />;
   if (keys === undefined) return <Waiting>{texts.loading}</Waiting>;
   return (

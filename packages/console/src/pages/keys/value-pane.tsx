@@ -15,11 +15,11 @@ import { useShortcuts } from '../parts/shortcuts.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import type { Browsing } from './browsing.ts';
 import { ComparedWith } from './compared-with.ts';
-import { DiffView, NowHead, ThenHead } from './diff-view.tsx';
+import { NowHead, ThenHead } from './diff-view.tsx';
 import { HiddenSecret } from './hidden-secret.tsx';
-import { PlainText } from './plain-text.tsx';
 import { lastNameOf, readable, readableKey } from './readable.ts';
-import { factsOf, formsOf, plainTextIn, textIn, type Form } from './value-forms.ts';
+import { ValueDiff, ValueText } from './shown-value.tsx';
+import { factsOf, formsOf, plainTextIn, type Form } from './value-forms.ts';
 
 interface ValueProps {
   route: ClusterRoute;
@@ -114,7 +114,7 @@ function Content({
   const texts = useTexts();
   const nameOf = useMomentName();
   const moment = useMoment(route.cluster, at);
-  const { value, since, changes } = data;
+  const { value, since, changes, moreChanges } = data;
   const shown = value ?? since;
   const forms = formsOf(shown);
   const [form, setForm] = useState<Form>(forms[0] ?? 'hex');
@@ -129,12 +129,11 @@ function Content({
       </div>
     );
   }
-  const [thenText, laterText] = [textIn(value, form), textIn(since, form)];
-  const hasDiff = isPast && showsDiff && value !== undefined && since !== undefined && thenText !== laterText;
+  const hasDiff = isPast && showsDiff && value !== undefined && since !== undefined && data.isEqual !== true;
   const note = isPast ? noteOf(data, data.isEqual === true, { texts, other: laterName }) : undefined;
   return (
     <>
-      {isPast && changes.length > 0 && <Changes changes={changes} />}
+      {isPast && changes.length > 0 && <Changes changes={changes} more={moreChanges} />}
       <div className="value-tools">
         <Segments
           label={texts.form}
@@ -142,7 +141,7 @@ function Content({
           choices={forms.map((one) => [one, texts.forms[one]])}
           onChoose={setForm}
         />
-        {!shown!.isCut && <CopyButton text={plainTextIn(shown!, form)} shortcut="c" />}
+        <CopyButton text={plainTextIn(shown!, form)} shortcut="c" />
         <span className="quiet small">{factsOf(shown!, texts)}</span>
         {isPast && value !== undefined && since !== undefined && (
           <label className="check">
@@ -153,27 +152,27 @@ function Content({
       </div>
       {note !== undefined && <p className="quiet note">{note}</p>}
       {hasDiff ? (
-        <DiffView
+        <ValueDiff
           form={form}
-          before={thenText}
-          after={laterText}
+          before={value}
+          after={since}
           heads={[<ThenHead name={moment.data === undefined ? at : nameOf(moment.data)} />, <NowHead />]}
         />
       ) : (
-        <PlainText form={form} text={value === undefined ? laterText : thenText} />
+        <ValueText form={form} value={shown} />
       )}
     </>
   );
 }
 
-function Changes({ changes }: { changes: readonly FieldChange[] }): ReactNode {
+function Changes({ changes, more }: { changes: readonly FieldChange[]; more: number | undefined }): ReactNode {
   const texts = useTexts();
   const names = shortPaths(changes.map(({ path }) => path));
   return (
     <table className="changes">
       <tbody>
         {changes.map(({ path, before, after }, index) => (
-          <tr key={path}>
+          <tr key={index}>
             <th scope="row" title={path}>
               {names[index]}
             </th>
@@ -181,6 +180,13 @@ function Changes({ changes }: { changes: readonly FieldChange[] }): ReactNode {
             <td>{after === undefined ? texts.removed : readable(after)}</td>
           </tr>
         ))}
+        {more !== undefined && (
+          <tr>
+            <th scope="row" colSpan={3}>
+              {texts.moreFields(more)}
+            </th>
+          </tr>
+        )}
       </tbody>
     </table>
   );

@@ -10,15 +10,18 @@ test('edits text as it is, and binary values as digits', () => {
     text: 'a\r\n',
     isHex: false,
   });
-  const content = contentOf(binary)!;
+  const content = contentOf(binary);
   expect(content).toEqual({ text: '00 ff 2f', isHex: true });
   expect(putOf(content)).toEqual({ base64: 'AP8v' });
   expect(putOf({ text: '', isHex: true })).toEqual({ base64: '' });
 });
 
-test('refuses half a byte, and values of which the page has only a part', () => {
+test('refuses half a byte', () => {
   expect(putOf({ text: '00 f', isHex: true })).toBeUndefined();
   expect(putOf({ text: 'xy', isHex: true })).toBeUndefined();
-  expect(contentOf({ ...binary, bytes: 5_000 })).toBeUndefined();
-  expect(contentOf({ ...binary, text: 'a', isCut: true })).toBeUndefined();
+});
+
+test('edits a large binary value as a whole', () => {
+  const content = contentOf({ ...binary, bytes: 300_000, hex: '00ff2f'.repeat(100_000) });
+  expect(putOf(content)).toEqual({ base64: 'AP8v'.repeat(100_000) });
 });

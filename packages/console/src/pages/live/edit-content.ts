@@ -1,4 +1,5 @@
 import type { LiveChange, ShownValue } from '@etcd-ops/http-api';
+import { hexRows } from '../keys/value-forms.ts';
 
 /** How a value is edited: as its text, or as hexadecimal digits if it is binary. */
 export interface Content {
@@ -6,21 +7,17 @@ export interface Content {
   isHex: boolean;
 }
 
-/** Returns the editable content of a value, or undefined if the page does not have the whole value. */
-export function contentOf(value: ShownValue): Content | undefined {
-  if (value.isCut) return undefined;
-  if (value.text !== undefined) return { text: value.text, isHex: false };
-  if (value.hex.length < value.bytes * 2) return undefined;
-  return { text: value.hex.replaceAll(/(..)/g, '$1 ').trim(), isHex: true };
+export function contentOf({ text, hex }: ShownValue): Content {
+  return text === undefined ? { text: hexRows(hex), isHex: true } : { text, isHex: false };
 }
 
 /** Converts edited content into the value to write. Returns undefined if the hexadecimal digits do not form whole bytes. */
 export function putOf({ text, isHex }: Content): LiveChange['put'] {
   if (!isHex) return { text };
   const digits = text.replaceAll(/\s/g, '');
-  if (!/^(?:[0-9a-f]{2})*$/i.test(digits)) return undefined;
+  if (digits.length % 2 === 1 || /[^0-9a-f]/i.test(digits)) return undefined;
   const bytes = digits.match(/../g) ?? [];
-  return { base64: btoa(String.fromCharCode(...bytes.map((byte) => Number.parseInt(byte, 16)))) };
+  return { base64: btoa(bytes.map((byte) => String.fromCharCode(Number.parseInt(byte, 16))).join('')) };
 }
 
 export function isJson(text: string): boolean {

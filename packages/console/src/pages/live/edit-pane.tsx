@@ -1,5 +1,5 @@
 import type { LiveValue, ShownValue } from '@etcd-ops/http-api';
-import { Suspense, useDeferredValue, useState, type ReactNode } from 'react';
+import { Suspense, useDeferredValue, useMemo, useState, type ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
 import { useUnsaved } from '../base/unsaved.ts';
 import { DiffView, NowHead } from '../keys/diff-view.tsx';
@@ -28,14 +28,14 @@ interface EditProps {
 export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): ReactNode {
   const texts = useLiveTexts();
   const [base, setBase] = useState(latest.value);
-  const [content, setContent] = useState<Content>(() => contentOf(begin ?? latest.value!)!);
+  const [content, setContent] = useState<Content>(() => contentOf(begin ?? latest.value!));
   // The editor reads its text only when it is mounted, so reformatting the JSON changes its React key.
   const [editorKey, setEditorKey] = useState(0);
-  const savedText = (base === undefined ? undefined : contentOf(base)?.text) ?? '';
+  const savedText = useMemo(() => (base === undefined ? '' : contentOf(base).text), [base]);
   useUnsaved(content.text !== savedText, texts.leaveUnsaved);
   const editedText = useDeferredValue(content.text);
   // `put` is the value to write. It is undefined if the text is not valid hex.
-  const put = putOf(content);
+  const put = useMemo(() => putOf(content), [content]);
   // During our own write, a new mod revision is not another client's change.
   const hasConflict = latest.value?.modRevision !== base?.modRevision && !writes.isBusy;
   const canSave = put !== undefined && !hasConflict && !writes.isBusy && content.text !== savedText;

@@ -8,12 +8,13 @@ import { usePresent } from '../base/use-present.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
+import { Prose } from '../parts/prose.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { Field } from './field.tsx';
+import { LeaseDialog } from './lease-dialog.tsx';
 import { NoWrites } from './no-writes.tsx';
 import { useAdminTexts } from './admin-texts.ts';
 import { useLiveTexts } from './live-texts.ts';
-import { TypedDialog } from './typed-dialog.tsx';
 import { useActing } from './use-acting.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 
@@ -27,7 +28,7 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
   const { cluster } = route;
   const acting = useActing();
   const [grantedId, setGrantedId] = useState<string>();
-  const [leaseToRevoke, setLeaseToRevoke] = useState<Lease>();
+  const [opened, setOpened] = useState<{ id: string; revokes: boolean }>();
   const { data, error, refetch } = usePresent({
     queryKey: ['live-leases', cluster],
     queryFn: async () => await ask<LiveLeases>(livePath(cluster, '/leases')),
@@ -49,29 +50,52 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
       <GrantForm canWrite={canWrite && !acting.isBusy} onGrant={(ttl) => void act({ action: 'grant', ttl })} />
       <p role="status">{grantedId !== undefined && texts.granted(grantedId)}</p>
       {(acting.error ?? error) && <Failure error={(acting.error ?? error)!} />}
+      {data.more > 0 && <FindForm more={data.more} onFind={(id) => setOpened({ id, revokes: false })} />}
       {data.leases.length > 0 && (
         <LeaseTable
           cluster={cluster}
           canWrite={canWrite}
           leases={data.leases}
           onRenew={({ id }) => void act({ action: 'renew', id })}
-          onRevoke={setLeaseToRevoke}
+          onRevoke={({ id }) => setOpened({ id, revokes: true })}
+          onKeys={({ id }) => setOpened({ id, revokes: false })}
         />
       )}
-      {data.more > 0 && <p className="quiet">{texts.moreLeases(data.more)}</p>}
-      {leaseToRevoke !== undefined && (
-        <TypedDialog
-          title={texts.revokeTitle(leaseToRevoke.id)}
-          label={texts.typeCount(leaseToRevoke.keys)}
-          wanted={String(leaseToRevoke.keys)}
-          action={texts.revoke}
-          onConfirm={() => void act({ action: 'revoke', id: leaseToRevoke.id, keys: leaseToRevoke.keys })}
-          onEnd={() => setLeaseToRevoke(undefined)}
-        >
-          <p>{texts.revokeWhy(leaseToRevoke.keys)}</p>
-        </TypedDialog>
+      {opened !== undefined && (
+        <LeaseDialog
+          cluster={cluster}
+          id={opened.id}
+          onRevoke={opened.revokes ? (keys) => void act({ action: 'revoke', id: opened.id, keys }) : undefined}
+          onEnd={() => setOpened(undefined)}
+        />
       )}
     </main>
+  );
+}
+
+/** Finds a lease that the list omits. */
+function FindForm({ more, onFind }: { more: number; onFind: (id: string) => void }): ReactNode {
+  const texts = useAdminTexts();
+  const [typed, setTyped] = useState('');
+  // etcdctl pads an ID with zeros.
+  const id = /^0*([0-9a-f]{1,16})$/.exec(typed)?.[1];
+  return (
+    <>
+      <p className="quiet">
+        <Prose text={texts.moreLeases(more)} />
+      </p>
+      <Form
+        className="inline-form"
+        onSubmit={() => {
+          if (id !== undefined) onFind(id);
+        }}
+      >
+        <Field label={texts.leaseId} value={typed} onChange={(text) => setTyped(text.trim().toLowerCase())} />
+        <button type="submit" className="button" disabled={id === undefined}>
+          {texts.findLease}
+        </button>
+      </Form>
+    </>
   );
 }
 
@@ -105,9 +129,10 @@ interface TableProps {
   leases: readonly Lease[];
   onRenew: (lease: Lease) => void;
   onRevoke: (lease: Lease) => void;
+  onKeys: (lease: Lease) => void;
 }
 
-function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps): ReactNode {
+function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke, onKeys }: TableProps): ReactNode {
   const texts = useAdminTexts();
   const common = useTexts();
   const liveTexts = useLiveTexts();
@@ -132,6 +157,11 @@ function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps
                     <code>{readableKey(key)}</code>
                   </a>
                 ))}
+                {lease.keys > lease.examples.length && (
+                  <button type="button" className="button" onClick={() => onKeys(lease)}>
+                    {texts.showAllKeys(lease.keys)}
+                  </button>
+                )}
               </td>
               <td className="row-actions">
                 <button type="button" className="button" disabled={!canWrite} onClick={() => onRenew(lease)}>

@@ -33,7 +33,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
   const { cluster, key } = route;
   const { canWrite } = live;
   const writes = useWrites(cluster);
-  const { dataUpdatedAt: atMs } = useLive(cluster);
+  const { dataUpdatedAt: atMs, refetch } = useLive(cluster);
   // The revision at which the tree is shown, and when that revision was current.
   const [treeState, setTreeState] = useState(() => ({ revision: live.revision, atMs }));
   const [newKey, setNewKey] = useState<NewKey>();
@@ -41,6 +41,13 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
   // Refresh the tree after a write from this page, so that the write appears immediately.
   if (writes.revision > treeState.revision) setTreeState({ revision: writes.revision, atMs: Date.now() });
   const refresh = (): void => setTreeState({ revision: Math.max(live.revision, writes.revision), atMs });
+  // etcd cannot read a compacted revision, so the tree then moves to the current one.
+  const [compacted, setCompacted] = useState<number>();
+  if (compacted === treeState.revision && live.revision > compacted) refresh();
+  const onCompacted = (): void => {
+    setCompacted(treeState.revision);
+    void refetch();
+  };
   const onKey = (chosen: string): void => {
     // Ask for confirmation before discarding unsaved text. The console normally asks when the URL changes, but closing the form for a new
     // key does not change the URL.
@@ -75,6 +82,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
             isBeside={newKey !== undefined}
             onCreate={onCreate}
             onDelete={setPrefixToDelete}
+            onCompacted={onCompacted}
           />
         </ErrorBoundary>
         {newKey !== undefined ? (
@@ -99,7 +107,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
             <LiveValuePanes
               route={route}
               canWrite={canWrite}
-              hasBackups={hasBackups}
+              backedUpTo={timeline?.newest?.revision}
               writes={writes}
               name={key}
               onCopy={setNewKey}
@@ -127,12 +135,12 @@ function NoticeBar({ writes }: { writes: Writes }): ReactNode {
     <>
       <div role="status" className="notice-place">
         {notice !== undefined && (
-          <div className="notice">
-            <Icon sign="check" />
+          <div className={notice.isRefusal === true ? 'notice refused' : 'notice'}>
+            <Icon sign={notice.isRefusal === true ? 'warn' : 'check'} />
             <p>{readable(notice.text)}</p>
             {notice.undo.length > 0 && (
               <button type="button" className="button" disabled={isBusy} onClick={() => void writes.undo()}>
-                {texts.undo}
+                {notice.undo[0]!.isLeaseOptional === true ? texts.undoWithoutLease : texts.undo}
               </button>
             )}
             <button type="button" className="button bare" onClick={() => writes.setNotice(undefined)}>

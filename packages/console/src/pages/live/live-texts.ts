@@ -24,7 +24,6 @@ const EN = {
   absent: 'This key does not exist',
   absentWhy: 'It was deleted or has not been created yet.',
   changedAt: (revision: string) => `Changed at revision ${revision}`,
-  tooLarge: 'Too large to edit here: use `etcdctl put`.',
 
   editing: (name: string) => `Edit ${name}`,
   creating: 'Create a key',
@@ -59,11 +58,18 @@ const EN = {
   deleted: (key: string) => `Deleted ${key}`,
   deletedKeys: (value: number, prefix: string) => `Deleted ${count(value, 'key')} under ${prefix}`,
   undone: (value: number) => `Undone: ${count(value, 'key')} restored`,
+  undoneByDeleting: (value: number) => `Undone: ${count(value, 'key')} deleted`,
+  undoneWithoutLease: (value: number) => `Undone: ${count(value, 'key')} restored, without the lease that has ended`,
+  nothingUndone: 'Nothing was undone.',
+  undoneSoFar: (done: number, all: number) => `Undone for ${done.toLocaleString('en')} of ${count(all, 'key')}.`,
+  leaseEnded: (progress: string) =>
+    `${progress} The lease of a deleted key has ended. You can restore the key without that lease, but it will then never expire.`,
   undo: 'Undo',
+  undoWithoutLease: 'Restore without the lease',
   dismiss: 'Close',
   changedSince: (key: string) => `${key} was changed by another client. Nothing was written.`,
   undonePartly: (done: number, all: number) =>
-    `${done.toLocaleString('en')} of ${count(all, 'key')} were restored. The undo stopped because another client has changed some of the remaining keys.`,
+    `Undone for ${done.toLocaleString('en')} of ${count(all, 'key')}. The undo stopped because another client has changed some of the remaining keys.`,
 
   deletePrefixTitle: (value: number) => `Delete ${count(value, 'key')}`,
   beginWith: 'All keys that begin with',
@@ -84,10 +90,12 @@ const EN = {
   begins: {
     created: 'The list has every version of the key since it was created.',
     compacted: 'etcd has compacted the older versions.',
-    cut: 'Older versions are not shown.',
+    cut: 'etcd has older versions, which are not listed yet.',
     unknown:
       'The console could not check whether etcd has older versions of this key. That check needs permission to watch all keys, and is skipped if etcd holds too many uncompacted revisions.',
   },
+  showOlder: 'Show older versions from etcd',
+  notBackedUp: 'not backed up',
   noHistory: 'etcd has no versions of this key.',
   otherTimeline:
     'Versions from the backups are not listed, because the history of the running cluster has diverged from the backups. This happens after a restore.',
@@ -119,7 +127,6 @@ const ZH: LiveTexts = {
   absent: '此 key 不存在',
   absentWhy: '它已被删除，或尚未创建。',
   changedAt: (revision) => `于 revision ${revision} 变更`,
-  tooLarge: '内容过大，无法在此编辑：请使用 `etcdctl put`。',
 
   editing: (name) => `编辑 ${name}`,
   creating: '新建 key',
@@ -154,7 +161,13 @@ const ZH: LiveTexts = {
   deleted: (key) => `已删除 ${key}`,
   deletedKeys: (value, prefix) => `已删除 ${prefix} 下的 ${number(value)} 个 key`,
   undone: (value) => `已撤销：${number(value)} 个 key 恢复原状`,
+  undoneByDeleting: (value) => `已撤销：删除了 ${number(value)} 个 key`,
+  undoneWithoutLease: (value) => `已撤销：恢复了 ${number(value)} 个 key，不再绑定已结束的租约`,
+  nothingUndone: '未撤销任何内容。',
+  undoneSoFar: (done, all) => `${number(all)} 个 key 中的 ${number(done)} 个已撤销。`,
+  leaseEnded: (progress) => `${progress}被删除的 key 的租约已结束。可以不带该租约恢复，但恢复后的 key 永不过期。`,
   undo: '撤销',
+  undoWithoutLease: '不带租约恢复',
   dismiss: '关闭',
   changedSince: (key) => `${key} 已被其他客户端修改，未写入任何内容。`,
   undonePartly: (done, all) =>
@@ -178,9 +191,11 @@ const ZH: LiveTexts = {
   begins: {
     created: '自创建以来的全部版本。',
     compacted: '更早的版本已被 etcd 压缩。',
-    cut: '还有更多版本。',
+    cut: 'etcd 中还有更早的版本尚未列出。',
     unknown: '无法得知 etcd 是否还有更早的版本：这需要监听全部 key 的权限，且历史不能过长。',
   },
+  showOlder: '显示 etcd 中更早的版本',
+  notBackedUp: '未备份',
   noHistory: 'etcd 中没有它的版本。',
   otherTimeline: '备份属于另一条时间线（例如集群被恢复之后），因此此处不列出其中的版本。',
 };

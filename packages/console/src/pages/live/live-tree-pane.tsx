@@ -23,6 +23,8 @@ interface LiveTreeProps {
   /** Opens the form for a new key, with `begin` as the prefix of its name. */
   onCreate: (begin: string) => void;
   onDelete: (prefix: string) => void;
+  /** Is called if etcd has compacted `revision`. */
+  onCompacted: () => void;
 }
 
 /** The tree of keys in the running cluster, with a search field and the actions for a folder. */
@@ -68,6 +70,7 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
           selected={selected}
           onKey={onKey}
           browsing={browsing}
+          onCompacted={props.onCompacted}
         />
       ) : (
         <SearchResults
@@ -77,6 +80,7 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
           selected={selected}
           onKey={onKey}
           inValues={inValues && mayRead}
+          onCompacted={props.onCompacted}
         />
       )}
       {folder !== undefined && (

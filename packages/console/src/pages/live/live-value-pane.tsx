@@ -6,19 +6,17 @@ import { ask } from '../base/api.ts';
 import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { usePresent, type Present } from '../base/use-present.ts';
-import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
+import { NowHead, ThenHead } from '../keys/diff-view.tsx';
 import { HiddenSecret } from '../keys/hidden-secret.tsx';
-import { PlainText } from '../keys/plain-text.tsx';
 import { lastNameOf, readableKey } from '../keys/readable.ts';
-import { factsOf, formsOf, plainTextIn, textIn } from '../keys/value-forms.ts';
+import { ValueDiff, ValueText } from '../keys/shown-value.tsx';
+import { factsOf, formsOf, plainTextIn } from '../keys/value-forms.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import type { NewKey } from './create-pane.tsx';
-import { contentOf } from './edit-content.ts';
 import { EditPane } from './edit-pane.tsx';
 import { LiveHistoryPane } from './live-history.tsx';
 import { NoWrites } from './no-writes.tsx';
@@ -26,18 +24,22 @@ import { useLiveTexts } from './live-texts.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 import type { Writes } from './use-writes.ts';
 
+/** A larger value is sent again only after it has changed. */
+const POLLED_BYTES_MAX = 64 * 1024;
+
 interface ValueProps {
   route: ClusterRoute;
   name: string;
   canWrite: boolean;
-  hasBackups: boolean;
+  /** The newest revision in the backups, if there are any. */
+  backedUpTo: number | undefined;
   writes: Writes;
   /** Opens the form for a new key, filled in with the same value. */
   onCopy: (copy: NewKey) => void;
 }
 
 /** Shows the current value of a key and its history. The value is polled from the running cluster. */
-export function LiveValuePanes({ route, name, canWrite, hasBackups, writes, onCopy }: ValueProps): ReactNode {
+export function LiveValuePanes({ route, name, canWrite, backedUpTo, writes, onCopy }: ValueProps): ReactNode {
   const texts = useTexts();
   const liveTexts = useLiveTexts();
   const [reveals, setReveals] = useState(false);
@@ -94,7 +96,7 @@ export function LiveValuePanes({ route, name, canWrite, hasBackups, writes, onCo
           route={route}
           name={name}
           compared={compared}
-          hasBackups={hasBackups}
+          backedUpTo={backedUpTo}
           reveals={reveals}
           current={data?.value?.modRevision}
           onCompare={setCompared}
@@ -112,7 +114,12 @@ function useLiveValue(
 ): { latest: Present<LiveValue>; older: UseQueryResult<LiveValue> } {
   const latest = usePresent({
     queryKey: ['live-value', path, name],
-    queryFn: async () => await ask<LiveValue>(path, { key: name }),
+    queryFn: async ({ client, queryKey }) => {
+      const shown = client.getQueryData<LiveValue>(queryKey);
+      const known = (shown?.value?.bytes ?? 0) > POLLED_BYTES_MAX ? shown!.value!.modRevision : undefined;
+      const answer = await ask<LiveValue>(path, { key: name, known });
+      return answer.isUnchanged === true ? { ...shown!, revision: answer.revision } : answer;
+    },
     refetchInterval: LIVE_MS,
   });
   const older = useQuery({
@@ -142,7 +149,9 @@ function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, o
   const deleteKey = (modRevision: number): void => {
     // A change without `put` deletes the key, provided that it still has this mod revision.
     void writes.write([{ key: name, expect: modRevision }], texts.deleted(name)).then((answer) => {
-      if (answer?.outcome === 'changed') writes.setNotice({ text: texts.changedSince(name), undo: [] });
+      if (answer?.outcome === 'changed') {
+        writes.setNotice({ text: texts.changedSince(name), undo: [], isRefusal: true });
+      }
     });
   };
   return (
@@ -156,15 +165,10 @@ function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, o
         </div>
         {!isEditing && value !== undefined && owner === undefined && (
           <div className="actions">
-            <button
-              type="button"
-              className="button main"
-              disabled={!canWrite || contentOf(value) === undefined}
-              onClick={onEdit}
-            >
+            <button type="button" className="button main" disabled={!canWrite} onClick={onEdit}>
               {texts.edit}
             </button>
-            {value.text !== undefined && !value.isCut && (
+            {value.text !== undefined && (
               <button
                 type="button"
                 className="button"
@@ -186,11 +190,6 @@ function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, o
         )}
       </header>
       {!canWrite && owner === undefined && <NoWrites cluster={cluster} />}
-      {canWrite && value?.isCut === true && (
-        <p className="quiet small">
-          <Prose text={texts.tooLarge} />
-        </p>
-      )}
       {owner !== undefined && <OwnerNote owner={owner} exists={value !== undefined} />}
     </>
   );
@@ -229,7 +228,7 @@ function ValueView({ cluster, data, compared, older, isOlderHidden, onReveal, on
           choices={forms.map((one) => [one, texts.forms[one]])}
           onChoose={setForm}
         />
-        {!shown.isCut && <CopyButton text={plainTextIn(shown, form)} shortcut="c" />}
+        <CopyButton text={plainTextIn(shown, form)} shortcut="c" />
         <span className="quiet small">
           {factsOf(shown, texts)}
           {texts.stop}
@@ -237,7 +236,7 @@ function ValueView({ cluster, data, compared, older, isOlderHidden, onReveal, on
         </span>
       </div>
       {compared === undefined || older === undefined ? (
-        <PlainText form={form} text={textIn(value, form)} />
+        <ValueText form={form} value={value} />
       ) : (
         <>
           <div className="edit-actions">
@@ -250,10 +249,10 @@ function ValueView({ cluster, data, compared, older, isOlderHidden, onReveal, on
               {liveTexts.backToNow}
             </button>
           </div>
-          <DiffView
+          <ValueDiff
             form={form}
-            before={textIn(older, form)}
-            after={textIn(value, form)}
+            before={older}
+            after={value}
             heads={[<ThenHead name={liveTexts.versionAt(compared.toLocaleString(language))} />, <NowHead />]}
           />
         </>

@@ -1,17 +1,19 @@
 import type { LiveChange, LiveWriteAnswer } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { ask } from '../base/api.ts';
+import { ApiProblem, ask } from '../base/api.ts';
 import { useKept } from '../base/use-kept.ts';
 import { requestsOf } from './change-requests.ts';
 import { useActing } from './use-acting.ts';
 import { livePath, refreshLive } from './use-live.ts';
-import { useLiveTexts } from './live-texts.ts';
+import { useLiveTexts, type LiveTexts } from './live-texts.ts';
 
 /** What was written last, and how to undo it. */
 export interface Notice {
   text: string;
   undo: readonly LiveChange[];
+  /** Whether some or all of the changes were not written. */
+  isRefusal?: boolean;
 }
 
 export interface Writes {
@@ -37,7 +39,7 @@ export function useWrites(cluster: string): Writes {
   const [notice, setShown] = useState(kept ?? undefined);
   const setNotice = (newNotice: Notice | undefined, keptUndo: Notice['undo'] = []): void => {
     setShown(newNotice);
-    setKept(newNotice === undefined ? null : { text: newNotice.text, undo: keptUndo });
+    setKept(newNotice === undefined ? null : { ...newNotice, undo: keptUndo });
   };
   const { error, isBusy, run } = useActing();
   const [revision, setRevision] = useState(0);
@@ -65,24 +67,45 @@ export function useWrites(cluster: string): Writes {
       let newestRevision = revision;
       // A large undo is sent in several requests. It stops at the first one whose keys another client has changed.
       for (const request of requestsOf(changes)) {
-        const answer = await send(request);
+        const answer = await send(request).catch((failure: unknown) => {
+          if (undoneCount === 0 && !isLeaseEnded(failure)) throw failure;
+          return { outcome: 'failed', failure } as const;
+        });
+        if (answer.outcome === 'failed') {
+          // Offer the rest again. The copy for a reload has the same order.
+          const isLeaseOptional = isLeaseEnded(answer.failure);
+          const rest = (all: Notice['undo']): LiveChange[] =>
+            all.slice(undoneCount).map((change) => (isLeaseOptional ? { ...change, isLeaseOptional } : change));
+          const progress = undoneCount === 0 ? texts.nothingUndone : texts.undoneSoFar(undoneCount, changes.length);
+          const text = isLeaseOptional ? texts.leaseEnded(progress) : progress;
+          wrote(newestRevision, { text, undo: rest(changes), isRefusal: true }, rest(kept?.undo ?? []));
+          if (isLeaseOptional) return;
+          throw answer.failure;
+        }
         if (answer.outcome === 'changed') break;
         undoneCount += request.length;
         newestRevision = answer.revision;
         redo.push(...answer.undo);
         keptRedo.push(...withoutValues(answer.undo, answer.revision));
       }
-      const firstKey = changes[0]?.key ?? '';
-      const text =
-        undoneCount >= changes.length
-          ? texts.undone(changes.length)
-          : changes.length === 1
-            ? texts.changedSince(firstKey)
-            : texts.undonePartly(undoneCount, changes.length);
-      wrote(newestRevision, { text, undo: redo }, keptRedo);
+      const isRefusal = undoneCount < changes.length;
+      wrote(newestRevision, { text: describeUndo(changes, undoneCount, texts), undo: redo, isRefusal }, keptRedo);
     });
   };
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };
+}
+
+function isLeaseEnded(failure: unknown): boolean {
+  return failure instanceof ApiProblem && failure.problem.code === 'LEASE_ENDED';
+}
+
+function describeUndo(changes: readonly LiveChange[], undoneCount: number, texts: LiveTexts): string {
+  if (undoneCount < changes.length) {
+    return changes.length === 1 ? texts.changedSince(changes[0]!.key) : texts.undonePartly(undoneCount, changes.length);
+  }
+  // The page's writes never mix deletions with other changes.
+  if (changes[0]?.put === undefined) return texts.undoneByDeleting(changes.length);
+  return (changes[0].isLeaseOptional === true ? texts.undoneWithoutLease : texts.undone)(changes.length);
 }
 
 /**

@@ -11,16 +11,27 @@ const changesOf = (revision: number, count = 1): LiveChanges => ({
 
 test('shows the newest change first, and keeps what comes during a pause', () => {
   const log = withChanges(withChanges(EMPTY_LOG, changesOf(2)), changesOf(3));
-  expect(log.shown.map(({ revision }) => revision)).toEqual([3, 2]);
+  expect(log.shown.map((entry) => 'change' in entry && entry.change.revision)).toEqual([3, 2]);
   const paused = withChanges({ ...log, isPaused: true }, changesOf(4));
   expect(paused.shown).toEqual(log.shown);
   expect(paused.waiting).toHaveLength(1);
-  expect(withWaiting(paused).shown.map(({ revision }) => revision)).toEqual([4, 3, 2]);
+  expect(withWaiting(paused).shown.map((entry) => 'change' in entry && entry.change.revision)).toEqual([4, 3, 2]);
 });
 
-test('counts what a long pause pushes out, and keeps the marks of the server', () => {
-  const paused = withChanges({ ...EMPTY_LOG, isPaused: true }, changesOf(2, LOG_MAX + 5));
-  expect([paused.waiting.length, paused.lost]).toEqual([LOG_MAX, 5]);
-  const told = withChanges(paused, { ...changesOf(9, 0), lost: 7, isGap: true });
-  expect(withWaiting(told)).toMatchObject({ lost: 12, isGap: true, revision: 9 });
+test('counts the rows that a long pause or a long log pushes out', () => {
+  const full = withChanges(EMPTY_LOG, changesOf(2, LOG_MAX));
+  expect([full.dropped, withChanges(full, changesOf(3, 7)).dropped]).toEqual([0, 7]);
+  const paused = withChanges({ ...full, isPaused: true }, changesOf(3, LOG_MAX + 5));
+  expect([paused.waiting.length, paused.dropped]).toEqual([LOG_MAX, 0]);
+  expect(withWaiting(paused).dropped).toBe(LOG_MAX + 5);
+});
+
+test('marks missing changes where they belong', () => {
+  const compacted = withChanges(withChanges(EMPTY_LOG, changesOf(2)), { ...changesOf(9, 0), isGap: true });
+  expect(withChanges(compacted, { ...changesOf(10), revision: 12, lost: 7 }).shown).toMatchObject([
+    { gap: { after: 9, upTo: 12, lost: 7 } },
+    { change: { revision: 10 } },
+    { gap: { after: 2, upTo: 9, lost: undefined } },
+    { change: { revision: 2 } },
+  ]);
 });

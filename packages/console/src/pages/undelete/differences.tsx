@@ -3,10 +3,11 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
-import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
+import { NowHead, ThenHead } from '../keys/diff-view.tsx';
 import { HiddenSecret } from '../keys/hidden-secret.tsx';
 import { readableKey } from '../keys/readable.ts';
-import { formsOf, textIn } from '../keys/value-forms.ts';
+import { ValueDiff } from '../keys/shown-value.tsx';
+import { formsOf } from '../keys/value-forms.ts';
 import { livePath } from '../live/use-live.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
@@ -71,7 +72,7 @@ function BothValues({ label, thenName, ...props }: KeyProps & { label: string })
   // Use the first display format that both values support.
   const form = formsOf(then).find((candidate) => now === undefined || formsOf(now).includes(candidate)) ?? 'hex';
   const heads = [<ThenHead name={thenName} />, <NowHead />] as const;
-  return <DiffView form={form} before={textIn(then, form)} after={textIn(now, form)} heads={heads} label={label} />;
+  return <ValueDiff form={form} before={then} after={now} heads={heads} label={label} />;
 }
 
 /** Fetches a key's past value and its current one. The current value comes from the newest backup, or from the running cluster. */

@@ -3,10 +3,11 @@ import { formatBytes } from '@etcd-ops/texts';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, clusterPath, momentPath } from '../base/api.ts';
-import { useTexts } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
 import { go, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { useShownAnswer } from '../base/shown-answers.ts';
+import { zonedTime } from '../base/times.ts';
 import { Opened } from '../keys/opened.tsx';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
@@ -16,9 +17,13 @@ import { growthOf, signedBytes } from './growth.ts';
 import { SinceTools } from './since-tools.tsx';
 import { UsageMap } from './usage-map.tsx';
 import { UsageTable } from './usage-table.tsx';
+import { useMeasurement, type Measurement } from './use-measurement.ts';
 import { useUsageTexts } from './usage-texts.ts';
 
 type Grouping = UsageQuery['by'];
+
+/** The most parts that the API returns for one level. */
+const PARTS_MAX = 2_000;
 
 interface UsageProps {
   route: ClusterRoute;
@@ -32,11 +37,7 @@ export function UsagePage({ route, timeline, live }: UsageProps): ReactNode {
   const { cluster, since } = route;
   const now = useNow(timeline);
   const at = route.at ?? now;
-  if (live !== undefined) {
-    return (
-      <Level route={route} timeline={timeline} path={clusterPath(cluster, 'live/usage')} hasObjects={live.hasObjects} />
-    );
-  }
+  if (live !== undefined) return <LiveLevel route={route} timeline={timeline} hasObjects={live.hasObjects} />;
   if (at === undefined || now === undefined) return <NothingRestorable />;
   return (
     <Opened cluster={cluster} moments={[now, since ?? now, at]}>
@@ -53,6 +54,11 @@ export function UsagePage({ route, timeline, live }: UsageProps): ReactNode {
   );
 }
 
+function LiveLevel(props: Pick<LevelProps, 'route' | 'timeline' | 'hasObjects'>): ReactNode {
+  const path = clusterPath(props.route.cluster, 'live/usage');
+  return <Level {...props} path={path} measurement={useMeasurement(path)} />;
+}
+
 interface LevelProps {
   route: ClusterRoute;
   timeline: Timeline | undefined;
@@ -60,24 +66,32 @@ interface LevelProps {
   hasObjects: boolean;
   /** The point in time that is shown, or undefined for the running cluster. */
   shown?: Moment;
+  measurement?: Measurement;
 }
 
 /** Shows one level of the drill-down: the sizes below `route.node`, compared with the earlier point in time `route.since` if set. */
-function Level({ route, timeline, path, hasObjects, shown }: LevelProps): ReactNode {
+function Level({ route, timeline, path, hasObjects, shown, measurement }: LevelProps): ReactNode {
   const texts = useUsageTexts();
   const common = useTexts();
   const { cluster, since: sinceId, node } = route;
   const by = parseGrouping(route.by, hasObjects);
   const since = useMoment(cluster, sinceId).data;
-  const isLive = shown === undefined;
-  const usage = useUsage(path, { by, node, since: sinceId }, isLive);
-  useShownAnswer(shown === undefined && usage.dataUpdatedAt > 0 ? usage.dataUpdatedAt : undefined);
+  const levelId = `${by}/${node}`;
+  const [longLevel, setLongLevel] = useState<string>();
+  const limit = longLevel === levelId ? PARTS_MAX : undefined;
+  const usage = useUsage(
+    path,
+    { by, node, limit, since: sinceId, notBefore: measurement?.asOf },
+    measurement === undefined || measurement.asOf !== undefined,
+  );
   const { data, error, refetch, isPlaceholderData } = usage;
+  useShownAnswer(data?.asOf === undefined ? undefined : usage.dataUpdatedAt || undefined);
   const newest = timeline?.newest;
   const shownTime = shown === undefined ? newest?.time : shown.time;
   return (
     <main className="page usage" aria-busy={isPlaceholderData}>
       {data === undefined ? <h1>{common.usage}</h1> : <Headline usage={data} since={since} />}
+      {measurement !== undefined && <Measured measurement={measurement} usage={data} />}
       <div className="usage-tools">
         {hasObjects && (
           <Segments
@@ -97,24 +111,56 @@ function Level({ route, timeline, path, hasObjects, shown }: LevelProps): ReactN
         )}
       </div>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
-      {data === undefined && error === null && <Waiting>{texts.measuring}</Waiting>}
+      {usage.isLoading && <Waiting>{texts.measuring}</Waiting>}
       {data !== undefined && (
         <Parts route={{ ...route, by }} usage={data} compares={data.total.bytesBefore !== undefined} />
+      )}
+      {data !== undefined && data.more > 0 && limit === undefined && (
+        <button type="button" className="button" onClick={() => setLongLevel(levelId)}>
+          {common.more}
+        </button>
       )}
     </main>
   );
 }
 
+/** Says when the running cluster was measured, or how far the measurement is. */
+function Measured({ measurement, usage }: { measurement: Measurement; usage: Usage | undefined }): ReactNode {
+  const texts = useUsageTexts();
+  const { language } = usePreferences();
+  const { progress, isRunning, error, repeat } = measurement;
+  const time = usage?.asOf === undefined ? undefined : zonedTime(Date.parse(usage.asOf), language);
+  return (
+    <>
+      {time !== undefined && (
+        <p className="usage-measured">
+          <span className="soft small">
+            {usage?.revision === undefined ? texts.measuredSince(time) : texts.measuredAt(time, usage.revision)}
+          </span>
+          <button type="button" className="button" disabled={isRunning} onClick={repeat}>
+            {texts.measureAgain}
+          </button>
+        </p>
+      )}
+      {isRunning && (
+        <Waiting>
+          {progress === undefined ? texts.measuring : texts.progress(formatBytes(progress.bytes), progress.keys)}
+        </Waiting>
+      )}
+      {error !== null && !isRunning && <Failure error={error} onRetry={repeat} />}
+    </>
+  );
+}
+
 function useUsage(
   path: string,
-  query: { by: Grouping; node: string | undefined; since: string | undefined },
-  isLive: boolean,
+  query: { by: Grouping; limit: number | undefined } & Record<'node' | 'since' | 'notBefore', string | undefined>,
+  enabled: boolean,
 ): UseQueryResult<Usage> {
   const { since } = query;
-  // The running cluster is measured again each time the page opens, but not while the user is reading it.
-  const [openedMs] = useState(() => Date.now());
   return useQuery({
-    queryKey: [isLive ? 'live-usage' : 'usage', path, since, openedMs, query],
+    queryKey: ['usage', path, since, query],
+    enabled,
     queryFn: async () => await ask<Usage>(path, query),
     // While new data loads, keep showing the previous data only if both are for the same revisions. Otherwise the headline would not match
     // the data.
@@ -134,13 +180,13 @@ function parseGrouping(word: string | undefined, hasObjects: boolean): Grouping 
 function Headline({ usage, since }: { usage: Usage; since: Moment | undefined }): ReactNode {
   const texts = useUsageTexts();
   const momentName = useMomentName();
-  const { total, isEstimated } = usage;
+  const { total } = usage;
   const growth = growthOf(total);
   if (since === undefined || total.bytesBefore === undefined) {
     return (
       <div className="lead">
-        <h1>{texts.title(formatBytes(total.bytes), total.keys, isEstimated)}</h1>
-        <p className="soft">{isEstimated ? texts.estimated : texts.why}</p>
+        <h1>{texts.title(formatBytes(total.bytes), total.keys)}</h1>
+        <p className="soft">{texts.why}</p>
       </div>
     );
   }

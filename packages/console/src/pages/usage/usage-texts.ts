@@ -2,14 +2,19 @@ import { textsHook } from '../base/preferences.ts';
 import { count } from '../base/texts-en.ts';
 
 const EN = {
-  title: (bytes: string, keys: number, isEstimated: boolean) =>
-    `${isEstimated ? 'About ' : ''}${bytes} in ${count(keys, 'key')}`,
+  title: (bytes: string, keys: number) => `${bytes} in ${count(keys, 'key')}`,
   grew: (bytes: string, moment: string) => `${bytes} more than at ${moment}`,
   shrank: (bytes: string, moment: string) => `${bytes} less than at ${moment}`,
   same: (moment: string) => `Same size as at ${moment}`,
   sizes: (shown: string, other: string) => `${shown}, compared with ${other}.`,
   why: 'These sizes include only the keys and their current values. The database file is larger, because it also contains older versions and free space.',
-  estimated: 'Sizes are estimated from a sample of the values, to limit the load on the running cluster.',
+  measuredAt: (time: string, revision: number) =>
+    `As of ${time}, revision ${revision.toLocaleString('en')}. Every key was measured.`,
+  measuredSince: (time: string) =>
+    `Measured from ${time} on. etcd compacted its history meanwhile, so some keys were measured at a later revision.`,
+  measureAgain: 'Measure again',
+  progress: (bytes: string, keys: number) =>
+    `Measuring: ${bytes} in ${count(keys, 'key')} so far. All values are read, with pauses that limit the load on etcd. The usage of a backup causes no load.`,
   measuring: 'Measuring',
   by: 'Group by',
   ways: { kind: 'Kind', namespace: 'Namespace', key: 'Raw key' },
@@ -36,13 +41,17 @@ export type UsageTexts = typeof EN;
 const number = (value: number): string => value.toLocaleString('zh-CN');
 
 const ZH: UsageTexts = {
-  title: (bytes, keys, isEstimated) => `${number(keys)} 个 key，${isEstimated ? '约 ' : '共 '}${bytes}`,
+  title: (bytes, keys) => `${number(keys)} 个 key，共 ${bytes}`,
   grew: (bytes, moment) => `比 ${moment} 增加 ${bytes}`,
   shrank: (bytes, moment) => `比 ${moment} 减少 ${bytes}`,
   same: (moment) => `与 ${moment} 大小相同`,
   sizes: (shown, other) => `${shown}，对比时间点为 ${other}。`,
   why: '仅计 key 及其当前 value。数据库文件更大，因为还包含旧版本和空闲空间。',
-  estimated: '大小由部分 value 估算，以免加重运行中集群的负担。',
+  measuredAt: (time, revision) => `截至 ${time}，revision ${number(revision)}。已统计每一个 key。`,
+  measuredSince: (time) => `自 ${time} 起统计。期间 etcd 压缩了历史，因此部分 key 按更新的 revision 统计。`,
+  measureAgain: '重新统计',
+  progress: (bytes, keys) =>
+    `正在统计：已读取 ${number(keys)} 个 key，共 ${bytes}。统计需要读取全部 value，并会间歇暂停以限制 etcd 的负载。查看备份的用量不会产生负载。`,
   measuring: '正在统计',
   by: '分组方式',
   ways: { kind: '类型', namespace: '命名空间', key: '原始 key' },
