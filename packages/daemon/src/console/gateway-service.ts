@@ -20,7 +20,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { describeFailure } from '@etcd-ops/texts/failures';
+import { describeWithDetails } from '@etcd-ops/texts/failures';
 import { addWriter } from './add-writer.ts';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
@@ -68,7 +68,7 @@ function createGatewayService(
           pages: consolePages(),
           reads: new RemoteReads({ bus, lines, location, flags }),
           fleet,
-          describeFailure: (language, error) => describeFailure(error, language),
+          describeFailure: (language, error) => describeWithDetails(error, language),
           onFault: (error) => logger.warn('console-fault', { error }),
           onCertificateFailure: (error) => logger.warn('console-certificate-refused', { error }),
         });

@@ -1,6 +1,6 @@
 import { type Remedy, renderOn } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
-import { failureLine } from '@etcd-ops/texts/failures';
+import { failureLineZh } from '@etcd-ops/texts/failures';
 import {
   type MANUAL_STEPS,
   PROBLEMS,
@@ -79,7 +79,7 @@ function accessAdvice({ facts: { endpoints }, members }: Assessed): Advice | und
   return {
     problem: 'access',
     members: nameMembers(members.filter((member) => isAccessFailure(member.failure))).words,
-    message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝：${failureLine(failure).zh}。` },
+    message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝：${failureLineZh(failure)}。` },
     manual: manual('fix-access', { en: failure.remedy, zh: '请检查 CA、证书、私钥、用户和密码。' }),
   };
 }

@@ -1,6 +1,6 @@
 import { memberWords } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { failureLine } from '@etcd-ops/texts/failures';
+import { failureLineZh } from '@etcd-ops/texts/failures';
 import { adviceFor } from './advice.ts';
 import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
 import { hashRange } from './hash-members.ts';
@@ -100,7 +100,7 @@ function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equa
 
 function judgeList({ listFailure }: ClusterFacts): UndatedFact {
   if (listFailure === undefined) return yes({ en: 'a member has returned the member list', zh: '已从成员处获得列表' });
-  return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLine(listFailure).zh}` });
+  return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLineZh(listFailure)}` });
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { PolicySettings } from '@etcd-ops/core';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
+import { withDetailsOf } from '@etcd-ops/texts/failures';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const INVARIANTS_PAGE = 'monitoring.md#what-all-is-well-means';
@@ -204,7 +205,7 @@ export const INVARIANT_PROBLEMS = {
     describe: ({ reason }) => ({
       message: {
         en: `Notifications are not delivered${reason === undefined ? '' : `: ${reason.replace(/\.$/, '')}`}.`,
-        zh: `通知无法送达${reason === undefined ? '' : `（${reason}）`}。`,
+        zh: `${withDetailsOf(reason ?? '', '通知无法送达')}。`,
       },
       advice: {
         en: 'Fix the notification receiver or its address, and test it with `etcd-ops notify test`. The daemon keeps retrying, so check the status again after a minute:',

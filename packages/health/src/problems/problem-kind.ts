@@ -1,7 +1,7 @@
 import type { Failure } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, type ErrorCode, type Remedy, renderOn } from '@etcd-ops/core';
 import { oneLine, type LocalizedText } from '@etcd-ops/texts';
-import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
+import { failureLineZh, failureTexts, withDetailsOf } from '@etcd-ops/texts/failures';
 
 /** A problem is `critical` only while it explains a critical outcome. */
 export const SEVERITIES = ['critical', 'warning'] as const;
@@ -38,17 +38,15 @@ export function problemKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKi
 export function describeCause(failure: Failure): { cause: LocalizedText; remedy: Remedy } {
   const { code, facts } = failure;
   const message = oneLine(failure.message).replace(/\.$/, '');
-  const inEnglish = { en: `${message} (${code})`, zh: `${message} (${code})` };
+  const withCode = (zh: string): LocalizedText => ({ en: `${message} (${code})`, zh: `${zh}（${code}）` });
   // A newer service may send error codes that this version does not know.
   if (!Object.hasOwn(ERROR_CODES, code)) {
     const [en, zh] = ['The log of the daemon has the details.', '详情见守护进程的日志。'];
-    return { cause: inEnglish, remedy: { en: failure.remedy ?? en, zh: failure.remedy ?? zh } };
+    return { cause: withCode(withDetailsOf(message, '未知错误')), remedy: { en: failure.remedy ?? en, zh } };
   }
   const sentRemedy = failure.remedy === undefined ? {} : { remedy: failure.remedy };
   const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...sentRemedy });
-  // Earlier versions of the services send no `facts`, which most Chinese messages need. The English text is then used for both languages.
-  const cause = facts === undefined ? inEnglish : { en: inEnglish.en, zh: `${failureLine(error).zh}(${code})` };
-  return { cause, remedy: (say) => failureTexts(error, say).remedy };
+  return { cause: withCode(failureLineZh(error)), remedy: (say) => failureTexts(error, say).remedy };
 }
 
 /** Returns the whole advice of a problem, up to the colon before its command. */

@@ -1,6 +1,7 @@
 import type { Failure, FoundDamage } from '@etcd-ops/bus';
 import type { Remedy, ClockSkew } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
+import { withDetailsOf, withReasonZh } from '@etcd-ops/texts/failures';
 import { describeDamage } from './describe-damage.ts';
 import { describeCause, problemKind } from './problem-kind.ts';
 
@@ -74,7 +75,7 @@ export const REPOSITORY_PROBLEMS = {
     describe: ({ count, key, reason, isUnavailable }) => ({
       message: {
         en: `${formatNumberOf(count, 'backup file')} ${count === 1 ? 'is' : 'are'} ${isUnavailable ? 'unreadable' : 'damaged'}, including ${key}: ${reason}.`,
-        zh: `${formatCount(count)} 个备份文件${isUnavailable ? '无法读取' : '已损坏'}，其中有 ${key}（${reason}）。`,
+        zh: `${formatCount(count)} 个备份文件${isUnavailable ? '无法读取' : '已损坏'}，${withDetailsOf(reason, `其中有 ${key}`)}。`,
       },
       advice: {
         en: 'List all affected files, and what can be restored without them:',
@@ -104,7 +105,7 @@ export const REPOSITORY_PROBLEMS = {
         : {
             message: {
               en: `The backups can be restored only up to revision ${formatCount(revision)}, although later changes were captured: ${later}.`,
-              zh: `备份只能恢复到 revision ${formatCount(revision)}，但捕获过之后的变更（${later}）。`,
+              zh: `备份只能恢复到 revision ${formatCount(revision)}，${withDetailsOf(later ?? '', '之后捕获的变更缺失或不可用')}。`,
             },
             advice: (say) => ({
               en: `Copy the missing files back into the store, or take a full snapshot (${say.command('snapshot', '--once', '--like-daemon')}) while the cluster is still running. To see what is missing:`,
@@ -173,7 +174,7 @@ export const REPOSITORY_PROBLEMS = {
         : {
             message: {
               en: `A test restore did not produce a working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
-              zh: `恢复测试未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
+              zh: `${withReasonZh('恢复测试未得到可用的集群副本', reason)}。`,
             },
             advice: (say) => ({
               en: `Take a full snapshot while the cluster is still running (${say.command('snapshot', '--once', '--like-daemon')}). Then run a test restore:`,

@@ -12,7 +12,8 @@ import { MIRROR_ZH } from './mirror-sentences-zh.ts';
 import { oneLine } from '../one-line.ts';
 import { withShownTimes } from '../shown-zone.ts';
 import { quotedSystemErrorText, systemErrorText } from '../system-errors.ts';
-import { renderSentence } from './sentence.ts';
+import { withDetailsOf } from './quoted-details.ts';
+import { renderSentence, type Sentence } from './sentence.ts';
 
 /** What happened, why, and what to do, in one language. */
 export interface FailureDescription {
@@ -40,6 +41,13 @@ export function describeFailure(error: EtcdOpsError, language: Language = 'en'):
   return { ...failureInLanguage(texts, language), ...(isWhyOmitted && { isWhyOmitted }) };
 }
 
+/** Works like `describeFailure`, for a reader who cannot see the English message: a translation keeps its paths and addresses. */
+export function describeWithDetails(error: EtcdOpsError, language: Language): FailureDescription {
+  const described = describeFailure(error, language);
+  if (error.facts['messageZh'] !== undefined) return described;
+  return { ...described, message: withDetailsOf(failureTexts(error).message.en, described.message) };
+}
+
 /**
  * Returns whether an error was worded for its own case, so that its message gives the cause. The general cause of its code describes the
  * code's most common case, and may contradict it. A Chinese message that is built from the code still needs that code's cause.
@@ -64,7 +72,7 @@ export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureT
   return {
     message: {
       en: oneLine(own.message),
-      zh: `${where}${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderSentence(what, error.facts)}`,
+      zh: `${where}${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderWhat(what, error.facts) ?? why.replace(/。$/, '')}`,
     },
     why: {
       en: oneLine(innermostReason(error) ?? ERROR_CODES[error.code].cause),
@@ -73,6 +81,12 @@ export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureT
     },
     remedy: { en: withFullStop(oneLine(own.remedy)), zh: own.remedyZh ?? renderSentence(remedy, error.facts, say) },
   };
+}
+
+/** Returns undefined if the sentence needs facts that were not sent with the error. */
+function renderWhat(what: Sentence, facts: EtcdOpsError['facts']): string | undefined {
+  const sentence = renderSentence(what, facts);
+  return Object.keys(facts).length === 0 && /undefined|NaN/.test(sentence) ? undefined : sentence;
 }
 
 /** The cause and the remedy that all failures of a code share. */
@@ -92,6 +106,12 @@ export function failureLine(error: EtcdOpsError): LocalizedText {
   };
 }
 
+/** Returns the Chinese message for the text of a problem. Unlike `failureLine`, it quotes no English sentence. */
+export function failureLineZh(error: EtcdOpsError): string {
+  const causes = `${error.message} ${systemReason(error)?.en ?? ''}`;
+  return withDetailsOf(oneLine(causes), failureTexts(error).message.zh);
+}
+
 /** Returns the message of the error's innermost cause, leaving out causes that the error's own message already contains. */
 function innermostReason(error: EtcdOpsError): string | undefined {
   const mainMessage = oneLine(error.message);
@@ -99,7 +119,10 @@ function innermostReason(error: EtcdOpsError): string | undefined {
   for (let cause = error.cause; cause !== undefined; cause = cause instanceof Error ? cause.cause : undefined) {
     reasons.push(oneLine(cause instanceof Error ? cause.message : describeError(cause)));
   }
-  return reasons.findLast((reason) => reason !== '' && !mainMessage.includes(reason) && !OPENSSL_LINE.test(reason));
+  // The NATS client's message for a request without responders is only the number 503.
+  return reasons.findLast(
+    (reason) => !/^\d*$/.test(reason) && !mainMessage.includes(reason) && !OPENSSL_LINE.test(reason),
+  );
 }
 
 /**
