@@ -32,7 +32,7 @@ import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
 import { HttpProblem } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
-import { requestPacked, unpack } from './fleet/packed-answer.ts';
+import { pack, requestPacked, unpack } from './fleet/packed-answer.ts';
 
 export interface RemoteReadsOptions {
   bus: Bus;
@@ -47,7 +47,7 @@ export interface RemoteReadsOptions {
 
 /**
  * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. The type `MomentRef`
- * names a cluster and a point in time.
+ * names a cluster and a point in time. While a daemon on this host is a standby or has stopped, its stores are read directly.
  */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
@@ -60,16 +60,24 @@ export class RemoteReads implements Reads {
 
   async clusters(): Promise<Cluster[]> {
     const { lines, location, nearby } = this.#options;
-    // A daemon stops responding when it becomes a standby. Its clusters stay listed, so that their pages can show the verdict.
-    const { clusters } = await lines
-      .read()
-      .catch((error: unknown) => (nearby && lines.last) ?? Promise.reject(error as Error));
-    return clusters.map(({ cluster }) => ({
-      name: cluster,
-      source: 'fleet',
-      place: location,
-      ...(nearby && { hasDownloads: true }),
-    }));
+    const isOfDaemon = nearby && ({ isOfDaemon: true } as const);
+    return await this.#orWithoutDaemon<Cluster[]>(
+      async () =>
+        (await lines.read()).clusters.map(({ cluster: name }) => ({
+          name,
+          source: 'fleet',
+          place: location,
+          ...(nearby && { hasDownloads: true }),
+          ...isOfDaemon,
+        })),
+      async ({ recordedNames }) =>
+        (lines.last?.clusters.map(({ cluster }) => cluster) ?? recordedNames).map((name) => ({
+          name,
+          source: 'repository',
+          place: location,
+          ...isOfDaemon,
+        })),
+    );
   }
 
   async timeline(cluster: string): Promise<Timeline> {
@@ -121,10 +129,15 @@ export class RemoteReads implements Reads {
    * behind its backups, as a restored copy would be.
    */
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
-    const { clusters } = await this.#options.lines.read();
-    const { capture, durable } = clusters.find((line) => line.cluster === cluster) ?? {};
-    const isBehind = (await running.revision()) < (durable?.revision ?? 0);
-    return isBehind ? undefined : (capture?.timeline ?? durable?.timeline);
+    return await this.#orWithoutDaemon(
+      async () => {
+        const { clusters } = await this.#options.lines.read();
+        const { capture, durable } = clusters.find((line) => line.cluster === cluster) ?? {};
+        const isBehind = (await running.revision()) < (durable?.revision ?? 0);
+        return isBehind ? undefined : (capture?.timeline ?? durable?.timeline);
+      },
+      async (nearby) => await nearby.continuedTimeline(cluster, running),
+    );
   }
 
   async deleted(cluster: string, query: DeletedQuery): Promise<Deleted> {
@@ -187,11 +200,34 @@ export class RemoteReads implements Reads {
     return (await unpack(await this.#askPacked(request))) as Answer;
   }
 
+  async #askPacked(request: ViewRequest): Promise<Buffer> {
+    return await this.#orWithoutDaemon(
+      async () => await this.#askRestorer(request),
+      async (nearby) => await pack(await nearby.readView(request)),
+    );
+  }
+
+  /** Runs `ask`, or else `readDirectly` if the daemon on this host does not answer. */
+  async #orWithoutDaemon<Answer>(
+    ask: () => Promise<Answer>,
+    readDirectly: (nearby: NearbyClusters) => Promise<Answer>,
+  ): Promise<Answer> {
+    const { bus, nearby } = this.#options;
+    if (nearby === undefined) return await ask();
+    try {
+      // Without a connection, a request would wait for its timeout.
+      if (bus.connected) return await ask();
+    } catch (error) {
+      if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
+    }
+    return await readDirectly(nearby);
+  }
+
   /**
    * Sends a read request to the restorer replica that has already opened this point in time. If there is none, any replica gets the
    * request.
    */
-  async #askPacked(request: ViewRequest): Promise<Buffer> {
+  async #askRestorer(request: ViewRequest): Promise<Buffer> {
     const readerEndpoint = this.#replicaByCluster.get(request.cluster);
     if (readerEndpoint !== undefined) {
       try {

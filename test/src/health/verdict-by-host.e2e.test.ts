@@ -143,7 +143,14 @@ describe('the verdict on each host', skipFor(missingProduction() ?? missingBrows
     await untilVerdict('standby', { verdict: 'well' });
     const former = await consoles.first.open(browser, '#/timeline?cluster=prod');
     await untilHeadline(former, /^All is well/);
+    await former.getByText(/^The daemon on this host is not active/).waitFor();
+    await former.getByRole('slider', { name: 'Point in time' }).waitFor();
     await checkPage(former, 'after-handover');
+    // This console was started while its daemon was a standby.
+    const latter = await consoles.standby.open(browser, '#/backups?cluster=prod');
+    await latter.getByRole('button', { name: 'Back up now' }).waitFor();
+    await using named = await enterUi(first.shell.start(['ui', '--state-dir', first.stateDir]));
+    expect(await named.ask('clusters/prod/timeline')).toHaveProperty('newest');
   });
 
   test('when all daemons have stopped, each host warns at once', async () => {

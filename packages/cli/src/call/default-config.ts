@@ -10,7 +10,7 @@
 import { join } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
-import { etcdctlEndpoints, isSameStore, namesOtherBackups, ownsEndpoints } from '../choose-cluster/known-cluster.ts';
+import { etcdctlEndpoints, namesOtherBackups, ownsEndpoints } from '../choose-cluster/known-cluster.ts';
 import type { Host } from '../choose-cluster/list-known.ts';
 import { usesOfCall, type Call, type CallOptions } from '../options/call.ts';
 import type { Uses } from '../options/command-uses.ts';
@@ -21,6 +21,7 @@ import { isForPrograms } from '../options/understood-time.ts';
 import { readVariables } from '../settings/read-variables.ts';
 import { defaultConfigPaths, isReadable, isServiceConfig } from '../settings/service-folders.ts';
 import { offerNetworkVariables } from '../store/store-env.ts';
+import { isSameStore } from '../store/locations.ts';
 
 const CREDENTIAL_KEYS = /^(?:etcd|maintenance|write)(?:Username|Password)/;
 const CERTIFICATE_KEYS = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;

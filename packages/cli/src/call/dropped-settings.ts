@@ -5,9 +5,8 @@ import { flagWords } from '../options/flag-words.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { offsiteSpec } from '../store/offsite-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { describeStore, type Options } from '../store/locations.ts';
+import { isSameStore, describeStore, type Options } from '../store/locations.ts';
 import { CONNECTION_KEY } from '../store/store-spec.ts';
-import { isSameStore } from '../choose-cluster/known-cluster.ts';
 
 const LOCATION_KEYS = ['bucket', 'storageProvider', 'storeFolder'];
 // Passwords and --identity-command are never printed.

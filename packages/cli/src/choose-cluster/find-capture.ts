@@ -14,8 +14,8 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { Call } from '../options/call.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
-import type { Options } from '../store/locations.ts';
-import { isSameStore, type KnownCluster } from './known-cluster.ts';
+import { isSameStore, type Options } from '../store/locations.ts';
+import type { KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 
 /**

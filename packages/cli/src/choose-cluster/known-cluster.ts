@@ -2,7 +2,7 @@ import type { ClusterSpec, DestinationSpec } from '@etcd-ops/bus';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { describeStore } from '../store/locations.ts';
+import { isSameStore } from '../store/locations.ts';
 import type { Options } from '../store/locations.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { Call, CallOptions } from '../options/call.ts';
@@ -31,15 +31,6 @@ export interface KnownCluster {
 export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' | 'store' | 'etcd'>): KnownCluster {
   const offsite = spec.destinations?.find(({ name, replica }) => name === OFFSITE && replica);
   return { ...about, name: spec.name, offsite, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
-}
-
-/**
- * Returns whether two sets of options name the same store. The endpoint and the account are compared too, so that credentials are never
- * sent to another service with a bucket of the same name.
- */
-export function isSameStore(known: Options, given: Options): boolean {
-  const isUnsetOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
-  return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isUnsetOrSame);
 }
 
 /** Returns whether a command's options select a different cluster or store than the `saved` options. */

@@ -160,10 +160,10 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
       http,
       nats,
     });
-  const run = (daemon: Daemon): Promise<boolean> =>
-    withCompanion(daemon, { stateDir, nats, identityFiles: options.identityFile }, () =>
-      runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } }),
-    );
+  const access = { stateDir, nats, identityFiles: options.identityFile };
+  const runAlone = (daemon: Daemon): Promise<boolean> =>
+    runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } });
+  const run = (daemon: Daemon): Promise<boolean> => withCompanion(daemon, access, () => runAlone(daemon));
   if (!isStandby) {
     await run(await start());
     return;
@@ -172,17 +172,25 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     addMetrics?.(metrics);
     monitor.addTo(metrics);
   };
-  await runWhenElected({
-    ...monitor.shared!,
-    cluster,
-    stateDir,
-    http,
-    logger,
-    identities: () => identitiesAtStart(options, logger),
-    hasExternalNats: nats !== undefined,
-    addMetrics: addToStandby,
-    start,
-    run,
-    cancelOnSignal,
-  });
+  // A console with sign-in needs the daemon's NATS to start, so it runs only while this daemon is active.
+  const outlastsFailover = nats === undefined && options.uiAccessFile === undefined;
+  const standBy = (): Promise<void> =>
+    runWhenElected({
+      ...monitor.shared!,
+      cluster,
+      stateDir,
+      http,
+      logger,
+      identities: () => identitiesAtStart(options, logger),
+      hasExternalNats: nats !== undefined,
+      addMetrics: addToStandby,
+      start,
+      run: outlastsFailover ? runAlone : run,
+      cancelOnSignal,
+    });
+  const standby = {
+    specOf: (name: string) => (name === cluster.name ? cluster : undefined),
+    stop: async () => void process.kill(process.pid, 'SIGTERM'),
+  };
+  await (outlastsFailover ? withCompanion(standby, { ...access, standbyOf: cluster }, standBy) : standBy());
 }

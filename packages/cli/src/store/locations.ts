@@ -31,3 +31,12 @@ export function describeStore({ storageProvider, bucket, storeFolder }: Options)
   const folder = typeof storeFolder === 'string' ? `/${storeFolder.replace(/\/$/, '')}` : '';
   return `${schemeOf(storageProvider as RemoteProviderName)}${String(bucket)}${folder}`;
 }
+
+/**
+ * Returns whether two sets of options name the same store. The endpoint and the account are compared too, so that credentials are never
+ * sent to another service with a bucket of the same name.
+ */
+export function isSameStore(known: Options, given: Options): boolean {
+  const isUnsetOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
+  return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isUnsetOrSame);
+}

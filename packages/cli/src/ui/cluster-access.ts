@@ -29,11 +29,12 @@ export function clusterAccess(
     mayWrite,
     writerAuth: async ({ endpoints }, opened) =>
       writer && opened.use(await writerAccess({ endpoints, ...writer })).value.auth,
-    // These flags let a displayed command find the backups (`store`), write to etcd (`etcd`), or repair the cluster (`repair`).
+    // These flags let a displayed command find the backups (`store`), unpin them (`repository`), write to etcd (`etcd`), or repair the cluster (`repair`).
     commandFlags: (spec) => {
       const [store, etcd] = [optionsOfStore(spec.store), optionsOfEtcd(spec)];
       return {
         store: connectionFlags('backups', { ...store, identityFile: identityFiles }),
+        repository: connectionFlags('repository', store),
         etcd: connectionFlags('writer', { ...etcd, ...(mayWrite(spec.name) ? writer : {}) }),
         repair: [
           '--cluster-name',

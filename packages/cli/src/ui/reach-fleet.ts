@@ -11,7 +11,7 @@ import { mayWrite, openLive, type LiveOptions, type OpenedLive } from './open-li
  * @returns the cluster to which this process connects itself, if any.
  */
 export async function reachFleet(
-  { fleet, isDaemon }: OpenedFleet,
+  { fleet, reads, isDaemon, recorded }: OpenedFleet,
   options: LiveOptions & { clusterName: string },
   context: { signal: AbortSignal; opened: AsyncDisposableStack },
 ): Promise<{ name: string; live: OpenedLive } | undefined> {
@@ -27,13 +27,17 @@ export async function reachFleet(
     return undefined;
   }
   // From here on, this process connects to one cluster itself.
-  const names = (await fleet.lines.read()).clusters.map(({ cluster }) => cluster);
+  const names = (await reads.clusters()).map((cluster) => cluster.name);
   const name = meantCluster(names, options.clusterName);
   if (name === undefined) {
     say(NAME_NEEDED);
     return undefined;
   }
-  const liveOptions = { ...options, endpoints: options.endpoints ?? (await readEndpoints(fleet.bus, name)) };
+  const ofInactive = fleet.bus.connected ? undefined : recorded.find((spec) => spec.name === name)?.endpoints;
+  const liveOptions = {
+    ...options,
+    endpoints: options.endpoints ?? ofInactive ?? (await readEndpoints(fleet.bus, name)),
+  };
   const storeFlags = [
     '--cluster-name',
     name,

@@ -2,13 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { monotonicMs } from '@etcd-ops/core';
 import type { ReadVerdict } from '@etcd-ops/gateway';
 import { worstLevel, type Language } from '@etcd-ops/texts';
-import type { SavedOptions } from '../options/saved-options.ts';
 import { readStatus, type StatusReading } from '../status/read-status.ts';
 import { problemsByUrgency } from '../status/render-status.ts';
 import type { StatusOptions } from '../status/status-flags.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
-import type { UiOptions } from './ui-flags.ts';
 
 /** How long all requests share one reading, because each reading lists the repository. */
 const REUSE_MS = 2_000;
@@ -17,7 +15,10 @@ const WAIT_MS = 2_000;
 /** The age after which the previous reading is no longer served. */
 const STALE_MS = 20_000;
 
-type VerdictOptions = UiOptions & SavedOptions & { capturedBy?: CapturedBy | undefined };
+type VerdictOptions = Omit<StatusOptions, 'verbose' | 'output'> & {
+  capturedBy?: CapturedBy | undefined;
+  destination?: string;
+};
 
 interface Reading {
   read: StatusReading;
@@ -69,7 +70,7 @@ function sharedReader(options: VerdictOptions, language: Language): () => Promis
   };
 }
 
-/** Returns the options that `status` would have. `ui` is given a state directory only while the daemon in it is active. */
+/** Returns the options that `status` would have. `ui` is not given the state directory of a standby that it has found. */
 function statusOptions({ capturedBy, ...options }: VerdictOptions): StatusOptions & { progress: 'none' } {
   const backsUpCluster = (candidate: string | undefined): boolean =>
     candidate !== undefined && specsOfStateDir(candidate).some(({ name }) => name === options.clusterName);

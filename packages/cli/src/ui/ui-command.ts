@@ -53,8 +53,7 @@ export const uiCommand = defineCommand({
       zh: '查看运行中的集群并编辑其 key',
     },
   ],
-  // Use a daemon only while it is running. The console would fail if it were given the state directory of a stopped daemon. If it is given
-  // no daemon at all, it can still show the backups.
+  // A stopped daemon is followed only if the user names its state directory.
   uses: ({ options }) => ({ ...sourceUses(options), needsRunningDaemon: true }),
   flagScopes: [KUBE_CONTEXT_SCOPE],
   strayWords: [valueFor('path', '--bucket')],

@@ -1,7 +1,10 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
 import type { MomentCacheOptions } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import { reportFailure } from '../failure/failure.ts';
 import { say } from '../output/say.ts';
+import { flushCaptured } from '../store/flush-captured.ts';
+import { optionsOfStore } from '../store/options-of-store.ts';
 import { clusterAccess } from './cluster-access.ts';
 import { findSavedFlags } from './saved-flags.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
@@ -30,12 +33,25 @@ export async function serveConsoleOf(
     ...daemonAccess,
     access: clusterAccess(options, daemonAccess),
     savedFlags: findSavedFlags(),
+    ...(daemonAccess.standbyOf && (await readersOfStandby(daemonAccess.stateDir, daemonAccess.standbyOf))),
     writeClusters: options.writeClusters,
     port: options.uiPort ?? 0,
     accessFile: options.uiAccessFile,
     onServed: printLink,
     onFailure: (error) => void reportFailure(error, process.stderr),
   });
+}
+
+/** Returns the functions that replace the daemon's reports while it is a standby. */
+async function readersOfStandby(
+  stateDir: string,
+  { name, store }: ClusterSpec,
+): Promise<Pick<Parameters<typeof serveBesideDaemon>[1], 'readVerdict' | 'findUnstored'>> {
+  const { verdictReader } = await import('./read-verdict.ts');
+  return {
+    readVerdict: verdictReader({ ...optionsOfStore(store), clusterName: name, stateDir }),
+    findUnstored: (clusterName, flush) => flushCaptured({ capturedBy: { stateDir }, clusterName }, flush),
+  };
 }
 
 /**

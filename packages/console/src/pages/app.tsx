@@ -7,6 +7,7 @@ import { go, useRoute, type ClusterRoute, type Page, type Route } from './base/r
 import { useClusters, useMoment, useTimeline } from './base/queries.ts';
 import { unsavedHash } from './base/unsaved.ts';
 import { ClusterPage } from './cluster/cluster-page.tsx';
+import { InactiveDaemon } from './cluster/inactive-daemon.tsx';
 import { FleetPage } from './fleet/fleet-page.tsx';
 import { useOnlyCluster } from './fleet/use-fleet.ts';
 import { useBrowsing, type Browsing } from './keys/browsing.ts';
@@ -49,16 +50,15 @@ const AuditPage = lazily<object>(async () => (await import('./records/audit-page
 export function App(): ReactNode {
   const wanted = useRoute();
   const { data: session } = useSession();
-  const onlyCluster = useOnlyCluster(session?.hasFleet === true);
+  // While the daemon of this host is not active, its clusters are shown as repositories.
+  const { data: clusters } = useClusters();
+  const hasFleet = session?.hasFleet === true && clusters?.[0]?.source !== 'repository';
+  const onlyCluster = useOnlyCluster(hasFleet);
   // If the console serves only one cluster, the start page is that cluster's overview. The overview's route is named `timeline`.
   const route = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? onlyCluster } : wanted;
   // The fleet-wide pages can be shown without waiting for the names of the clusters.
   const isFleetWide = ['fleet', 'tasks', 'audit'].includes(route.page) || route.cluster === undefined;
-  return session?.hasFleet === true && isFleetWide ? (
-    <FleetPages page={route.page} />
-  ) : (
-    <PagesOfClusters route={route} />
-  );
+  return hasFleet && isFleetWide ? <FleetPages page={route.page} /> : <PagesOfClusters route={route} />;
 }
 
 function PagesOfClusters({ route }: { route: Route }): ReactNode {
@@ -95,6 +95,7 @@ function FrameOfCluster({ route: wanted, clusters }: ClusterProps): ReactNode {
   return (
     <>
       <TopBar route={route} clusters={clusters} isLive={isLive} onShortcuts={showShortcuts} />
+      {clusters[0]?.isOfDaemon === true && !isFleet && <InactiveDaemon />}
       <ErrorBoundary key={cluster} isPage>
         {/* The audit log must not depend on the backups, which may be unreachable. */}
         {route.page === 'audit' ? (

@@ -1,8 +1,8 @@
 import { backupsInStore, flushedBackups } from '@etcd-ops/actions/undelete';
 import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
-import { type Bus, type ClusterSpec, flushEvents } from '@etcd-ops/bus';
-import { nearestName, openStore, type Identities, type MomentCacheOptions } from '@etcd-ops/core';
+import { type Bus, type ClusterSpec, flushEvents, type FlushOptions, type ViewRequest } from '@etcd-ops/bus';
+import { nearestName, openStore, type Identities, type MomentCacheOptions, type UnstoredChanges } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
@@ -14,8 +14,8 @@ export interface ClusterAccess {
   mayWrite: (cluster: string) => boolean;
   /** Returns the etcd login for writes, if one is configured. A temporary password file lasts until `opened` is disposed. */
   writerAuth: (spec: ClusterSpec, opened: AsyncDisposableStack) => Promise<EtcdAccess['auth']>;
-  /** Returns the flags with which a command reads the backups of a cluster, writes its keys, or repairs it. */
-  commandFlags: (spec: ClusterSpec) => { store: string[]; etcd: string[]; repair: string[] };
+  /** Returns the flags with which a command reads the backups of a cluster, changes its repository, writes its keys, or repairs it. */
+  commandFlags: (spec: ClusterSpec) => OpenedCluster['flags'] & { repair: string[] };
   identities: () => Promise<Identities | undefined>;
   cache: MomentCacheOptions;
 }
@@ -24,13 +24,17 @@ export interface DaemonClustersOptions extends ClusterAccess {
   bus: Bus;
   /** The spec decides where certificates and passwords are sent, so it must come from a daemon that runs as the same OS user. */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
+  /** The specs with which the daemon was started. They apply until the daemon has answered. */
+  recorded?: readonly ClusterSpec[];
+  /** Returns what is missing from the store while the daemon is not active. */
+  findUnstored?: ((cluster: string, options: FlushOptions) => Promise<UnstoredChanges | undefined>) | undefined;
   /** Whether the console connects to this cluster's live etcd. Otherwise it shows only the backups. */
   reaches: (cluster: string) => boolean;
 }
 
 interface OpenedCluster {
   spec: ClusterSpec;
-  flags: { store: string[]; etcd: string[] };
+  flags: { store: string[]; repository: string[]; etcd: string[] };
   live: LiveCluster | undefined;
   /** The connections and temporary files of this cluster. */
   opened: AsyncDisposableStack;
@@ -54,6 +58,9 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     openSnapshot: async (momentRef, choice) =>
       await (await this.#backupReaderOf(momentRef.cluster)).openSnapshot(momentRef, choice),
   };
+
+  readonly continuedTimeline: NearbyClusters['continuedTimeline'] = async (cluster, running) =>
+    await (await this.#backupReaderOf(cluster)).continuedTimeline(cluster, running);
 
   /** The clusters whose repository has been added to `#backupReader`. */
   readonly #withSource = new WeakSet<OpenedCluster>();
@@ -79,6 +86,15 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     }
   }
 
+  get recordedNames(): string[] {
+    return (this.#options.recorded ?? []).map(({ name }) => name);
+  }
+
+  async readView(request: ViewRequest): Promise<unknown> {
+    const { readView } = await import('@etcd-ops/restorer');
+    return await readView(await this.#backupReaderOf(request.cluster), request);
+  }
+
   live(cluster: string): Live | undefined {
     return this.#clusters.get(cluster)?.live;
   }
@@ -94,11 +110,12 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
 
   async #refresh(cluster: string): Promise<void> {
     const known = this.#clusters.get(cluster);
-    // Keep the last known spec while the daemon restarts.
-    if (known !== undefined && !this.#options.bus.connected) return;
-    const spec = await this.#options
-      .specOf(cluster)
-      .catch((error: unknown) => known?.spec ?? Promise.reject(error as Error));
+    const { bus, specOf, recorded } = this.#options;
+    // The last known spec applies while the daemon is not active.
+    const lastKnown = known?.spec ?? recorded?.find(({ name }) => name === cluster);
+    const spec = bus.connected
+      ? await specOf(cluster).catch((error: unknown) => lastKnown ?? Promise.reject(error as Error))
+      : lastKnown;
     // Nothing has changed. Otherwise, open the new spec before closing the old one.
     if (JSON.stringify(spec) === JSON.stringify(known?.spec)) return;
     if (spec === undefined) this.#clusters.delete(cluster);
@@ -107,7 +124,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   }
 
   async #open(spec: ClusterSpec): Promise<OpenedCluster> {
-    const { bus, reaches, writerAuth, commandFlags, identities, cache } = this.#options;
+    const { reaches, writerAuth, commandFlags, identities, cache } = this.#options;
     const mayWrite = this.#options.mayWrite(spec.name);
     const { repair: repairFlags, ...flags } = commandFlags(spec);
     const opened = new AsyncDisposableStack();
@@ -125,13 +142,20 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
         };
         const stored = backupsInStore({ cluster, reach: reachStore, cache }, scope);
         // Upload the backlog before the backups are read.
-        return flushedBackups(stored, (limit) => flushEvents(bus, cluster, limit));
+        return flushedBackups(stored, (limit) => this.#flush(cluster, limit));
       },
       flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
     };
     const options = { read: readAccess, write: mayWrite ? writeAccess : undefined, repairFlags };
     const live = opened.use(await LiveCluster.open(options, flags.etcd, backups));
     return { spec, flags, live, opened };
+  }
+
+  async #flush(cluster: string, options: FlushOptions): Promise<UnstoredChanges | undefined> {
+    const { bus, findUnstored } = this.#options;
+    return await (bus.connected || findUnstored === undefined
+      ? flushEvents(bus, cluster, options)
+      : findUnstored(cluster, options));
   }
 
   /** Returns the shared reader, and adds the cluster's repository to it on first use. */
@@ -144,9 +168,10 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
         name,
         store,
         identities,
-        flush: (options) => flushEvents(this.#options.bus, name, options),
+        flush: (options) => this.#flush(name, options),
         isTranslated: false,
         flags: ['--cluster-name', name, ...known.flags.store],
+        storeFlags: ['--cluster-name', name, ...known.flags.repository],
         snapshotWriter: snapshotDownloads,
       }),
     );

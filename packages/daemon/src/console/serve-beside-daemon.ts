@@ -1,11 +1,19 @@
-import { connectBus, connectToDaemon } from '@etcd-ops/bus';
+import { connectBus, connectToDaemon, type ClusterSpec } from '@etcd-ops/bus';
 import { FleetLines, RemoteReads, type GatewayOptions } from '@etcd-ops/gateway';
 import { retry, whenAborted } from '@etcd-ops/service-kit';
-import { DaemonClusters, refuseUnknownClusters, type ClusterAccess } from './daemon-clusters.ts';
+import {
+  DaemonClusters,
+  refuseUnknownClusters,
+  type ClusterAccess,
+  type DaemonClustersOptions,
+} from './daemon-clusters.ts';
 import { serveConsole } from './serve-console.ts';
 import type { Daemon, NatsAccess } from '../run/start-daemon.ts';
 
-export interface BesideDaemonOptions extends Pick<GatewayOptions, 'savedFlags'> {
+export interface BesideDaemonOptions
+  extends Pick<GatewayOptions, 'savedFlags' | 'readVerdict'>, Pick<DaemonClustersOptions, 'findUnstored'> {
+  /** The cluster of a daemon that may be a standby. The console then starts without waiting for that daemon. */
+  standbyOf?: ClusterSpec | undefined;
   stateDir: string;
   /** An external NATS server to use instead of the daemon's private nats-server. */
   nats?: NatsAccess | undefined;
@@ -28,31 +36,44 @@ const START_MS = 60_000;
 
 /** Serves the console in the daemon's process, until the signal is aborted. */
 export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options: BesideDaemonOptions): Promise<void> {
-  const { stateDir, nats, access, savedFlags, port, accessFile, onFailure, signal } = options;
+  const {
+    stateDir,
+    nats,
+    standbyOf,
+    access,
+    savedFlags,
+    readVerdict,
+    findUnstored,
+    port,
+    accessFile,
+    onFailure,
+    signal,
+  } = options;
   await using opened = new AsyncDisposableStack();
   const name = 'etcd-ops ui';
   const bus = opened.use(
     await (nats === undefined
-      ? connectToDaemon(stateDir, name)
+      ? connectToDaemon(stateDir, name, { mayBeAbsent: standbyOf !== undefined })
       : connectBus({ ...nats, name, connectTimeoutMs: START_MS })),
   );
   // `FleetLines` reads the list of clusters with their state.
   const lines = new FleetLines(bus, nats === undefined ? stateDir : undefined);
-  const listed = await retry(async () => await lines.read(), { signal, deadlineMs: START_MS, delayMsMax: 500 }).catch(
-    (error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)),
+  const readNames = async (): Promise<string[]> =>
+    standbyOf === undefined ? (await lines.read()).clusters.map(({ cluster }) => cluster) : [standbyOf.name];
+  const listed = await retry(readNames, { signal, deadlineMs: START_MS, delayMsMax: 500 }).catch((error: unknown) =>
+    signal.aborted ? undefined : Promise.reject(error as Error),
   );
   // The daemon was stopped while the console was starting.
   if (listed === undefined) return;
-  refuseUnknownClusters(
-    options.writeClusters,
-    listed.clusters.map(({ cluster }) => cluster),
-  );
+  refuseUnknownClusters(options.writeClusters, listed);
   const nearby = opened.use(
     new DaemonClusters({
       ...access,
       bus,
       specOf: async (cluster) => daemon.specOf(cluster),
       reaches: () => true,
+      recorded: standbyOf === undefined ? [] : [standbyOf],
+      findUnstored,
     }),
   );
   const server = `nats://${bus.nc.getServer()}`;
@@ -60,7 +81,7 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
   const fleet = { bus, lines, flags, nats: nats === undefined ? undefined : { servers: [server] }, nearby };
   const reads = new RemoteReads({ ...fleet, location: stateDir });
   const { link, hasUsers } = await serveConsole(
-    { reads, fleet, savedFlags, isDaemon: nats === undefined, port, accessFile, onFailure },
+    { reads, fleet, savedFlags, readVerdict, isDaemon: nats === undefined, port, accessFile, onFailure },
     opened,
   );
   const newLinkFlags = nats === undefined ? ['--state-dir', stateDir] : flags;

@@ -2,7 +2,7 @@ import { consolePages } from '@etcd-ops/console';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@etcd-ops/gateway';
 import { etcdOpsVersion } from '@etcd-ops/service-kit';
-import { describeFailure } from '@etcd-ops/texts/failures';
+import { describeWithDetails } from '@etcd-ops/texts/failures';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 
@@ -38,7 +38,7 @@ export async function serveConsole(
       audit: auditLog({ hasUsers: signIn !== undefined, bus }),
       version: etcdOpsVersion(),
       pages: consolePages(),
-      describeFailure: (language, error) => describeFailure(explain?.(error) ?? error, language),
+      describeFailure: (language, error) => describeWithDetails(explain?.(error) ?? error, language),
       onFault: onFailure,
       onCertificateFailure: onFailure,
     }),

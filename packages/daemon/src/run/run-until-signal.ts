@@ -1,3 +1,4 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
 import { exitProcess } from '@etcd-ops/core';
 import { listenForSignals, type Logger } from '@etcd-ops/service-kit';
 import type { Daemon } from './start-daemon.ts';
@@ -5,8 +6,8 @@ import type { RegisteredDaemon } from './daemon-register.ts';
 
 /** A function that runs another component, such as the console, alongside the daemon until `run` has finished. */
 export type Beside = <Result>(
-  daemon: Daemon,
-  daemonAccess: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
+  daemon: Pick<Daemon, 'specOf'> & { stop(): Promise<unknown> },
+  daemonAccess: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'> & { standbyOf?: ClusterSpec },
   run: () => Promise<Result>,
 ) => Promise<Result>;
 

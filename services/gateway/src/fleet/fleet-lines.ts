@@ -101,8 +101,8 @@ function notActive(stateDir: string): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No daemon is active in ${stateDir}`, zh: `${stateDir} 中没有活动守护进程` },
     remedy: {
-      en: 'The console reconnects when that daemon is active again. To browse the backups without it, start `etcd-ops ui` again.',
-      zh: '该守护进程再次成为活动守护进程后，控制台会自动重连。要直接浏览备份，请重新启动 `etcd-ops ui`。',
+      en: 'The console reconnects when that daemon is active again. Until then, it reads the backups from the store.',
+      zh: '该守护进程再次成为活动守护进程后，控制台会自动重连。在此之前，控制台直接从存储读取备份。',
     },
   });
 }

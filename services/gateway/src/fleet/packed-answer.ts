@@ -1,7 +1,8 @@
 import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
+import { gunzip, gzip } from 'node:zlib';
 import { joinEntries, readPages, viewAnswerSchema, type Bus } from '@etcd-ops/bus';
 
+const compress = promisify(gzip);
 const decompress = promisify(gunzip);
 
 /**
@@ -23,6 +24,10 @@ export async function requestPacked(
   };
   for await (const { json } of joinEntries(parts(), 'json')) return Buffer.from(json, 'base64');
   throw new Error('The restorer service sent an empty response');
+}
+
+export async function pack(answer: unknown): Promise<Buffer> {
+  return await compress(JSON.stringify(answer));
 }
 
 export async function unpack(packed: Buffer): Promise<unknown> {

@@ -55,9 +55,9 @@ export class ClusterViews implements AsyncDisposable {
    * Returns the data for one view of the console.
    * @throws EtcdOpsError USAGE, or any error from reading the backups.
    */
-  async read({ cluster, view, moment = '', query = {} }: ViewRequest): Promise<unknown> {
-    await this.#refresh(cluster);
-    return await VIEW_READERS[view](this.#reads, { cluster, moment, query });
+  async read(request: ViewRequest): Promise<unknown> {
+    await this.#refresh(request.cluster);
+    return await readView(this.#reads, request);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -92,6 +92,14 @@ export class ClusterViews implements AsyncDisposable {
     );
     this.#sourcesAtMs.set(cluster, nowMs);
   }
+}
+
+/** Answers the request for a view from repositories that this process has opened. */
+export async function readView(
+  reads: LocalReads,
+  { cluster, view, moment = '', query = {} }: ViewRequest,
+): Promise<unknown> {
+  return await VIEW_READERS[view](reads, { cluster, moment, query });
 }
 
 interface ViewArguments {

@@ -7,6 +7,10 @@ export const clusterSchema = z.object({
   source: z.enum(['repository', 'file', 'fleet', 'etcd']),
   place: z.string().describe('The store, file or endpoints that the cluster is read from'),
   hasDownloads: z.literal(true).exactOptional().describe('In a fleet, set if this server writes snapshot files itself'),
+  isOfDaemon: z
+    .literal(true)
+    .exactOptional()
+    .describe('Set for a cluster of a daemon on this host. Its source is `repository` while that daemon is not active'),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
@@ -73,6 +77,7 @@ export const timelineSchema = z.object({
     pointSchema.extend({
       id: z.string(),
       name: z.string().exactOptional(),
+      full: z.string().exactOptional().describe('The key of the full snapshot from which the pinned state is restored'),
       reason: z.string(),
       alarm: z
         .object({ deletion: z.string(), time: timeSchema, isUndone: z.boolean().exactOptional() })

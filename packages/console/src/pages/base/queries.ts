@@ -5,12 +5,16 @@ import { ask, clusterPath, momentPath } from './api.ts';
 import { useRepeated, type Repeated } from './use-repeated.ts';
 
 const TIMELINE_POLL_MS = 15_000;
+const DAEMON_POLL_MS = 3_000;
 const OPENING_POLL_MS = 300;
 
+/** Fetches the list of clusters. That of a daemon is polled, because their source changes when the daemon stops or becomes active. */
 export function useClusters(): UseQueryResult<Cluster[]> {
   return useQuery({
     queryKey: ['clusters'],
     queryFn: async () => (await ask<{ clusters: Cluster[] }>('clusters')).clusters,
+    refetchInterval: ({ state: { data } }) =>
+      data?.length === 0 || data?.[0]?.isOfDaemon === true ? DAEMON_POLL_MS : false,
   });
 }
 

@@ -12,7 +12,6 @@ import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { readable } from '../keys/readable.ts';
 import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure } from '../parts/failure.tsx';
-import { Prose } from '../parts/prose.tsx';
 import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { TimelineBrowser } from '../timeline/timeline-browser.tsx';
@@ -20,10 +19,8 @@ import { Health } from './health.tsx';
 import { Mirrors } from './mirrors.tsx';
 import { OutcomeList } from './outcomes.tsx';
 import { BacklogNote, Evidence, Verdict } from './safety-summary.tsx';
-import { useSafetyTexts } from './safety-texts.ts';
 import { Settings } from './settings.tsx';
 import { healthOfStatus, withOutdated } from './shown-health.ts';
-import { StatusVerdict, useVerdict } from './status-verdict.tsx';
 import { Tasks } from './tasks.tsx';
 import { useClusterState } from './use-cluster-state.ts';
 import { useSeenMembers, type SeenMembers } from './use-seen-members.ts';
@@ -42,7 +39,6 @@ export function ClusterPage(props: {
 }): ReactNode {
   const { route, timeline, moment } = props;
   const { cluster } = route;
-  const texts = useSafetyTexts();
   const state = useClusterState(cluster);
   const { data, error, isOld, dataUpdatedAt } = state;
   const refetch = (): void => void state.refetch();
@@ -53,15 +49,11 @@ export function ClusterPage(props: {
   const report = isOld ? undefined : data?.cluster;
   // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
-  // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over. `verdict` is
-  // set only in that case, and then replaces everything that would come from the daemon.
-  const statusFallback = useVerdict(cluster, error instanceof ApiProblem && error.problem.code === 'BUS_UNREACHABLE');
-  const verdict = statusFallback.verdict?.outcomes === undefined ? undefined : statusFallback.verdict;
   const reported = [...(data?.cluster.problems ?? []), ...(data?.problems ?? [])];
-  const problems: ClusterProblem[] = verdict?.problems ?? oncePerCause(reported.toSorted(criticalFirst));
+  const problems: ClusterProblem[] = oncePerCause(reported.toSorted(criticalFirst));
   const health =
-    verdict !== undefined || data === undefined
-      ? healthOfStatus(verdict)
+    data === undefined
+      ? healthOfStatus(undefined)
       : withOutdated(
           { verdict: data.verdict, outcomes: data.cluster.outcomes },
           isOld ? OUTCOME_IDS : outdatedOutcomes(data, memberState, isTimelineUnreadable),
@@ -79,16 +71,9 @@ export function ClusterPage(props: {
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
   return (
     <main className="page">
-      {data !== undefined && isOld && verdict === undefined && (
-        <Stale error={error} sinceMs={dataUpdatedAt} onRetry={refetch} />
-      )}
-      {!isProblemHeadline && verdict !== undefined && (
-        <StatusVerdict verdict={verdict} isAsking={false} warnings={problems.length} />
-      )}
-      {!isProblemHeadline && verdict === undefined && (
-        <Verdict health={health} warnings={problems.length} isAsking={!isOld && !isAnswered} />
-      )}
-      {data === undefined && error !== null && verdict === undefined && <Failure error={error} onRetry={refetch} />}
+      {data !== undefined && isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={refetch} />}
+      {!isProblemHeadline && <Verdict health={health} warnings={problems.length} isAsking={!isOld && !isAnswered} />}
+      {data === undefined && error !== null && <Failure error={error} onRetry={refetch} />}
       <Problems
         cluster={cluster}
         problems={problems}
@@ -96,20 +81,10 @@ export function ClusterPage(props: {
         buttonsOf={buttonsOf}
         lacksKey={lacksKey}
       />
-      {isAnswered && verdict === undefined && (isStoreDown || uploadProblems.length > 0) && (
-        <BacklogNote isCapturing={report?.isCapturing} />
+      {isAnswered && (isStoreDown || uploadProblems.length > 0) && <BacklogNote isCapturing={report?.isCapturing} />}
+      {isAnswered && timelineQuery.error !== null && !(isStoreProblemListed && isStoreDown) && (
+        <Failure error={timelineQuery.error} onRetry={() => void timelineQuery.refetch()} />
       )}
-      {verdict !== undefined && (
-        <p className="soft">
-          <Prose text={texts.daemonGone} />
-        </p>
-      )}
-      {isAnswered &&
-        timelineQuery.error !== null &&
-        verdict === undefined &&
-        !(isStoreProblemListed && isStoreDown) && (
-          <Failure error={timelineQuery.error} onRetry={() => void timelineQuery.refetch()} />
-        )}
       {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
       {isAnswered && timeline !== undefined && !(isTimelineUnreadable && timeline.newest === undefined) && (
         <ErrorBoundary>
@@ -132,11 +107,11 @@ export function ClusterPage(props: {
             isDown={data !== undefined && isDown(data.cluster)}
             alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
             hasMain={!isProblemHeadline}
-            isFailureShown={isTimelineUnreadable || isStoreProblemListed || verdict !== undefined}
+            isFailureShown={isTimelineUnreadable || isStoreProblemListed}
           />
         </ErrorBoundary>
       )}
-      {data !== undefined && verdict === undefined && (timeline !== undefined || isTimelineUnreadable) && (
+      {data !== undefined && (timeline !== undefined || isTimelineUnreadable) && (
         <div className="cluster-facts">
           <ErrorBoundary>
             <Health details={data} seen={memberState} />
@@ -151,11 +126,6 @@ export function ClusterPage(props: {
           <ErrorBoundary>
             <Settings cluster={cluster} />
           </ErrorBoundary>
-        </div>
-      )}
-      {verdict !== undefined && (
-        <div className="cluster-facts">
-          <OutcomeList outcomes={health.outcomes} />
         </div>
       )}
     </main>

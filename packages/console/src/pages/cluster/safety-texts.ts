@@ -12,8 +12,8 @@ const EN = {
   asking: 'Checking this cluster…',
   notChecked: (clauses: readonly string[]) => `etcd-ops could not check whether ${clauses.join(', or whether ')}.`,
   onlyBackups: 'No daemon writes to these backups, so it is not known whether the cluster is backed up elsewhere.',
-  daemonGone:
-    'This console reads the backups through the daemon on this host, which is not active now. To browse the backups without that daemon, start `etcd-ops ui` again.',
+  daemonInactive:
+    'The daemon on this host is not active, so the console reads the backups from the store. Tasks and new backups are available when that daemon is active again.',
   writer: (host: string, ago: string) => `The active daemon is on ${host}, and last reported ${ago}.`,
   backlog: {
     safe: {
@@ -66,8 +66,8 @@ const ZH: typeof EN = {
   asking: '正在检查此集群…',
   notChecked: (clauses) => `无法确认${clauses.map((clause) => `“${clause}”`).join('、')}。`,
   onlyBackups: '没有守护进程写入这些备份，因此无法确定该集群是否在别处备份。',
-  daemonGone:
-    '此控制台通过本机的守护进程读取备份，而它目前不是活动守护进程。要直接浏览备份，请重新启动 `etcd-ops ui`。',
+  daemonInactive:
+    '本机的守护进程当前未处于活动状态，控制台直接从存储读取备份。该守护进程恢复活动后，即可查看任务和发起备份。',
   writer: (host, ago) => `活动守护进程在 ${host} 上，最近一次报告在 ${ago}。`,
   backlog: {
     safe: {
