@@ -286,6 +286,7 @@ export const TEXTS_EN = {
   restoreShortcut: ['g r', 'Restore'] as readonly [string, string],
   find: 'Find',
   findWhat: 'A page, a cluster or a key',
+  moreClusters: (clusters: number) => `${count(clusters, 'more cluster')}…`,
   findInKeys: (text: string) => `Keys with “${text}”`,
   shortcutList: [
     ['g t', 'Overview'],

@@ -260,6 +260,7 @@ export const TEXTS_ZH: Texts = {
   restoreShortcut: ['g r', '恢复'],
   find: '查找',
   findWhat: '页面、集群或 key',
+  moreClusters: (clusters) => `另有 ${clusters} 个集群…`,
   findInKeys: (text) => `含“${text}”的 key`,
   shortcutList: [
     ['g t', '概览'],

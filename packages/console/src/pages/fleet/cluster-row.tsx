@@ -7,9 +7,9 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import type { ListedCluster } from '../cluster/shown-health.ts';
-import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
 import { oncePerCause, type SharedProblem } from '../problems/causes.ts';
+import { shownMessage } from '../problems/shown-message.ts';
 import { deletionRoutes } from './deletion-routes.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { isDown, provenWords, wordOf } from './state-words.ts';
@@ -77,8 +77,8 @@ export function ClusterRow(props: {
           {name}
         </a>
         {messages.slice(0, PROBLEMS_MAX).map((message, index) => (
-          <small key={index} title={readable(message)}>
-            {readable(message)}
+          <small key={index} title={shownMessage(message)}>
+            {shownMessage(message)}
           </small>
         ))}
         {messages.length > PROBLEMS_MAX && <small>{texts.moreProblems(messages.length - PROBLEMS_MAX)}</small>}

@@ -47,7 +47,7 @@ function Choices(props: FindProps & { text: string; setText: (text: string) => v
   const texts = useTexts();
   const [highlighted, setHighlighted] = useState(0);
   const find = text.trim();
-  const choices = findChoices(text, pages, clusters);
+  const choices = findChoices(text, pages, clusters, texts.moreClusters);
   const { cluster, at } = route;
   if (find !== '') choices.push({ name: texts.findInKeys(find), route: { page: 'keys', cluster, at, find } });
   const activeIndex = Math.min(highlighted, choices.length - 1);

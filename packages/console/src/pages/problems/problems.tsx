@@ -7,13 +7,14 @@ import { hrefOf } from '../base/route.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useKept } from '../base/use-kept.ts';
-import { readable } from '../keys/readable.ts';
 import { CommandLine } from '../parts/command-line.tsx';
 import { Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazily } from '../parts/lazily.tsx';
 import { Prose } from '../parts/prose.tsx';
 import type { SharedProblem } from './causes.ts';
+import { shownMessage } from './shown-message.ts';
+import { splitHeadline } from './split-headline.ts';
 
 const Runbook = lazily(async () => (await import('./runbook.tsx')).Runbook);
 
@@ -25,7 +26,7 @@ const EN = {
   runbook: 'Runbook',
   affects: (count: string, store: string | undefined) =>
     `${store === undefined ? 'The same problem' : `The store ${store}`} affects ${count} clusters.`,
-  more: (count: string) => `and ${count} more`,
+  more: (count: string) => `Show ${count} more`,
   example: (cluster: string) => `For example, in ${cluster}: `,
 };
 const ZH: typeof EN = {
@@ -35,16 +36,14 @@ const ZH: typeof EN = {
   details: '详情与命令',
   runbook: '处理手册',
   affects: (count, store) => `${store === undefined ? '同一原因' : `存储 ${store} `}影响了 ${count} 个集群。`,
-  more: (count) => `及另外 ${count} 个`,
+  more: (count) => `显示其余 ${count} 个`,
   example: (cluster) => `以 ${cluster} 为例：`,
 };
 const TEXTS = { en: EN, zh: ZH };
 const SIGNS = { critical: 'bad', warning: 'warn' } as const;
 const URGENCIES = { critical: 'bad', warning: 'look' } as const;
 
-/** A longer message is split at its colon into a headline and a cause. */
-const HEADLINE_LENGTH_MAX = 120;
-/** Maximum number of affected clusters that a shared problem names. */
+/** The number of affected clusters that a shared problem names at first. */
 const NAMES_MAX = 12;
 
 interface ProblemsProps {
@@ -96,26 +95,24 @@ export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey
 
 function AffectedClusters({ problem: { clusters } }: { problem: SharedProblem }): ReactNode {
   const texts = TEXTS[usePreferences().language];
+  const [showsAll, setShowsAll] = useState(false);
   return (
     <p className="affected">
       {clusters
         .toSorted()
-        .slice(0, NAMES_MAX)
+        .slice(0, showsAll ? undefined : NAMES_MAX)
         .map((cluster) => (
           <a key={cluster} href={hrefOf({ page: 'timeline', cluster })}>
             {cluster}
           </a>
         ))}
-      {clusters.length > NAMES_MAX && <span>{texts.more(grouped(clusters.length - NAMES_MAX))}</span>}
+      {!showsAll && clusters.length > NAMES_MAX && (
+        <button type="button" className="button" onClick={() => setShowsAll(true)}>
+          {texts.more(grouped(clusters.length - NAMES_MAX))}
+        </button>
+      )}
     </p>
   );
-}
-
-function splitHeadline(message: string): [headline: string, cause: string] {
-  // The pattern splits at the first colon, in English or Chinese.
-  const [, head, cause = ''] =
-    message.length > HEADLINE_LENGTH_MAX ? (/^(.+?)(?:: |：)(.+)$/s.exec(message) ?? []) : [];
-  return [head ?? message, cause];
 }
 
 interface ProblemProps {
@@ -129,7 +126,7 @@ interface ProblemProps {
 
 function LeadingProblem({ problem, buttons, needsCommand, isOpen, onToggle }: ProblemProps): ReactNode {
   const texts = TEXTS[usePreferences().language];
-  const [headline, cause] = splitHeadline(readable(problem.message));
+  const [headline, cause] = splitHeadline(shownMessage(problem.message));
   return (
     <li className={`leading ${URGENCIES[problem.severity]}`}>
       <p className="problem-head">
@@ -156,7 +153,7 @@ function LeadingProblem({ problem, buttons, needsCommand, isOpen, onToggle }: Pr
 
 function ProblemLine({ problem, buttons, isOpen, onToggle }: ProblemProps): ReactNode {
   const texts = TEXTS[usePreferences().language];
-  const message = readable(problem.message);
+  const message = shownMessage(problem.message);
   const isShared = 'clusters' in problem;
   return (
     <li>

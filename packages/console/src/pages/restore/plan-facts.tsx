@@ -2,7 +2,7 @@ import type { RestorePlan } from '@etcd-ops/http-api';
 import { describeFreshness, formatBytes } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { age } from '../base/times.ts';
+import { age, shortTime } from '../base/times.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
@@ -22,7 +22,14 @@ export function PlanFacts(props: {
   const { revision, deltas, bytesToFetch, databaseBytes, estimatedSeconds, continuesAt, warnings } = plan;
   const rows = [
     [texts.moment, `${nameOf(plan)}${common.comma}${common.revision(revision.toLocaleString(language))}`],
-    ...(plan.freshness === undefined ? [] : [[texts.freshness, describeFreshness(plan.freshness)[language]]]),
+    ...(plan.freshness === undefined
+      ? []
+      : [
+          [
+            texts.freshness,
+            describeFreshness(plan.freshness, undefined, (timeMs) => shortTime(timeMs, language))[language],
+          ],
+        ]),
     [texts.read, texts.objects(deltas, formatBytes(bytesToFetch))],
     [texts.write, write(formatBytes(databaseBytes))],
     ...(plan.quotaBytes === undefined ? [] : [[texts.quota, formatBytes(plan.quotaBytes)]]),
