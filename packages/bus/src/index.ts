@@ -199,7 +199,7 @@ export {
   type JobRequest,
 } from './messages/api/job-api.ts';
 export { type Job } from './messages/tasks/job.ts';
-export { lastDoneSchema, type LastDone } from './messages/tasks/last-done.ts';
+export { EARLIER_FAILURES, lastDoneSchema, type LastDone } from './messages/tasks/last-done.ts';
 export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/api/list-api.ts';
 export { MESSAGES } from './messages/message-list.ts';
 export {

@@ -18,6 +18,10 @@ export const taskSchema = z.object({
   bytesDone: z.number().exactOptional(),
   bytesTotal: z.number().exactOptional(),
   failure: describedFailureSchema.exactOptional(),
+  isRetried: z
+    .literal(true)
+    .exactOptional()
+    .describe('Set if the failed task is still queued, and will be tried again'),
   group: z.string().exactOptional().describe('An id shared by the tasks that failed with the same error'),
 });
 export type ClusterTask = z.infer<typeof taskSchema>;
@@ -71,7 +75,13 @@ export type ClusterSettings = z.infer<typeof clusterSettingsSchema>;
 
 export const taskRequestSchema = z.strictObject({ kind: z.enum(['full', 'delta', 'verify']) });
 export type TaskRequest = z.infer<typeof taskRequestSchema>;
-export const taskStartSchema = z.object({ id: z.string() });
+export const taskStartSchema = z.object({
+  id: z.string(),
+  outcome: z
+    .string()
+    .exactOptional()
+    .describe('`busy` if no task was started, because an earlier one of the same kind has not finished'),
+});
 export const taskPathSchema = clusterPathSchema.extend({ task: z.string().min(1).max(200) });
 
 export const taskStateSchema = z.object({

@@ -34,6 +34,7 @@ export const describedFailureSchema = z.object({
   at: timeSchema,
   code: z.string(),
   title: z.string(),
+  message: z.string().exactOptional().describe('The English message that the service reported'),
   detail: z.string(),
   isDetailOmitted: problemSchema.shape.isDetailOmitted,
   remedy: z.string(),

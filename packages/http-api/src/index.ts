@@ -55,6 +55,7 @@ export { liveStateSchema, type LiveState } from './live-state.ts';
 export {
   auditPageSchema,
   auditQuerySchema,
+  fleetTasksQuerySchema,
   fleetTasksSchema,
   keptTextPathSchema,
   keptTextSchema,

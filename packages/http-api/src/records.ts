@@ -13,6 +13,9 @@ export const fleetTasksSchema = z.object({
     ),
   more: z.int().describe('The number of tasks that are not listed'),
 });
+export const fleetTasksQuerySchema = z.object({
+  limit: z.coerce.number().int().min(1).default(300).describe('The maximum number of tasks to list'),
+});
 export type FleetTasks = z.infer<typeof fleetTasksSchema>;
 
 export const auditQuerySchema = z.object({

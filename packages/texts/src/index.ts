@@ -20,7 +20,7 @@ export { sentWarningsIn, warningTexts, whyStateIsUnknownZh } from './warnings-zh
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
 export { showTimesIn, withShownTimes } from './shown-zone.ts';
 export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
-export { shortened, visible } from './visible.ts';
+export { shortened, truncated, visible } from './visible.ts';
 export { INVARIANT_IDS, OFF_TEXTS, TRUTHS, type InvariantId, type Invariants, type Truth } from './invariants.ts';
 export {
   HEALTH_LEVELS,

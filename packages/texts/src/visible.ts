@@ -18,3 +18,8 @@ export function shortened(text: string, lengthMax = 4 * KEPT_AT_EACH_END): strin
   if (text.length <= lengthMax) return text;
   return `${text.slice(0, KEPT_AT_EACH_END)} [...] ${text.slice(-KEPT_AT_EACH_END)}`.toWellFormed();
 }
+
+/** Cuts off the end of a text that is longer than `lengthMax`, and marks the cut with an ellipsis. */
+export function truncated(text: string, lengthMax: number): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1).toWellFormed()}…`;
+}

@@ -84,7 +84,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.keyboard.press('Enter');
     await pressByKeyboard(page, page.getByRole('link', { name: 'Pin…' }));
     await pressByKeyboard(page, page.getByRole('button', { name: 'Back up now', disabled: false }));
-    await page.getByText('Started').waitFor();
+    await page.getByText('Backed up', { exact: true }).waitFor(WAIT_PAGE);
     await tabTo(page, page.getByLabel('Reason for the pin'));
     await page.keyboard.type('before <b>the upgrade</b>');
     await page.keyboard.press('Enter');
@@ -151,7 +151,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await backUp('two words', 'A name begins with a letter');
     await backUp('pre-upgrade', 'Backed up and pinned as pre-upgrade');
     await page.getByRole('region', { name: 'Pins and retention' }).getByText('pre-upgrade').waitFor(WAIT_PAGE);
-    await backUp('pre-upgrade', 'A pin with this name already exists.');
+    await backUp('pre-upgrade', 'A pin named pre-upgrade already exists');
 
     const row = page.getByRole('row', { name: /pre-upgrade/ }).first();
     await row.getByRole('link', { name: 'See the keys' }).click();

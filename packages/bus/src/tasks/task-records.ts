@@ -4,7 +4,8 @@ import type { Bus } from '../connection.ts';
 import type { Documents, Stored } from '../documents.ts';
 import { attemptSchema, type Attempt } from '../messages/tasks/attempt.ts';
 import { deadLetterSchema, type DeadLetter } from '../messages/tasks/dead-letter.ts';
-import type { LastDone } from '../messages/tasks/last-done.ts';
+import { EARLIER_FAILURES, type LastDone } from '../messages/tasks/last-done.ts';
+import { readFailure } from '../messages/tasks/summaries/read-summary.ts';
 import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
 import type { Task } from '../messages/tasks/task.ts';
 import { attemptKey, doneSubject, lastDoneKey, type TaskAddress } from '../names.ts';
@@ -128,7 +129,12 @@ export class TaskRecords {
       const stored = attempt === 1 && before !== undefined ? before : await ignoreUnreadable(this.#lastDone.get(key));
       const tick = nextTick(stored?.value.tick, done);
       const { tick: _, ...rest } = done;
-      const value: LastDone = { ...rest, ...(tick === undefined ? {} : { tick }) };
+      const earlier = task.kind === 'restore' && stored !== undefined ? failuresBefore(done, stored.value) : [];
+      const value: LastDone = {
+        ...rest,
+        ...(earlier.length > 0 && { earlierFailures: earlier }),
+        ...(tick === undefined ? {} : { tick }),
+      };
       // A record that cannot be parsed looks absent, but makes `create` fail. From the third try, overwrite it without a compare-and-set.
       const written =
         stored === undefined
@@ -187,6 +193,17 @@ export function isAlreadyDone(task: Task, last: LastDone | undefined, nowMs: num
   // A missing tick parses as NaN, which makes both comparisons false.
   const [tickMs, doneMs] = [Date.parse(task.tick ?? ''), Date.parse(last.tick ?? '')];
   return tickMs === doneMs || (tickMs < doneMs && doneMs <= nowMs);
+}
+
+/** Returns the failed restores that the record of `done` takes over from the record that it replaces. */
+function failuresBefore(done: LastDone, replaced: LastDone): NonNullable<LastDone['earlierFailures']> {
+  const failure = replaced.ok || replaced.taskId === done.taskId ? undefined : readFailure(replaced.summary);
+  return [
+    ...(failure === undefined ? [] : [{ ...failure, at: replaced.finishedAt }]),
+    ...(replaced.earlierFailures ?? []),
+  ]
+    .filter(({ at }) => Date.parse(done.finishedAt) - Date.parse(at) < EARLIER_FAILURES.ageMsMax)
+    .slice(0, EARLIER_FAILURES.countMax);
 }
 
 function lastDoneKeyOf(task: TaskAddress): string {

@@ -1,5 +1,5 @@
 import { currentEtcd, failedTaskProblem, groupOf, isMirrorSilent } from '@etcd-ops/health';
-import type { ClusterReport, MirrorReport, Progress } from '@etcd-ops/bus';
+import { EARLIER_FAILURES, type ClusterReport, type MirrorReport, type Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
 import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
@@ -50,9 +50,24 @@ export function describeDetails(
   };
 }
 
-/** Lists a cluster's running tasks, followed by its most recently finished tasks. */
+/** Lists a cluster's running tasks, followed by its most recently finished tasks, and the restores that failed before those. */
 export function listTasks(report: ClusterReport, running: readonly Progress[], describe: Describe): ClusterTask[] {
-  return [...running.filter((one) => !hasEnded(one, report)).map(runningTask), ...lastTasks(report, describe)];
+  return [
+    ...running.filter((one) => !hasEnded(one, report)).map(runningTask),
+    ...lastTasks(report, describe),
+    ...failedRestores(report, describe),
+  ];
+}
+
+function failedRestores({ last }: ClusterReport, describe: Describe): ClusterTask[] {
+  return (last['restore']?.earlierFailures ?? [])
+    .filter(({ at }) => Date.now() - Date.parse(at) < EARLIER_FAILURES.ageMsMax)
+    .map((failure) => ({
+      kind: 'restore',
+      state: 'failed',
+      at: failure.at,
+      failure: describeStanding({ ...failure, of: 'restore' }, describe),
+    }));
 }
 
 const MIRROR_STATES = ['copying', 'following', 'paused'] as const;
@@ -99,7 +114,18 @@ function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
       if (failure !== undefined) {
         // The console shows similar failures of many clusters as one group.
         const group = groupOf(failedTaskProblem(failure), report).key;
-        return [{ kind, state: 'failed', at: failure.at, failure: describeStanding(failure, describe), group }];
+        // The failure of a task that has ended has the time of that task's record.
+        const isRetried = failure.at !== last[kind]?.at;
+        return [
+          {
+            kind,
+            state: 'failed',
+            at: failure.at,
+            failure: describeStanding(failure, describe),
+            group,
+            ...(isRetried && { isRetried }),
+          },
+        ];
       }
       const done = last[kind];
       if (done === undefined) return [];

@@ -196,13 +196,26 @@ function proofOf({ at, verdict, revision }: NonNullable<ClusterReport['proven']>
 
 /** Describes a failure that a service has reported, in the user's language. `of` names what failed: a kind of task, or `capture`. */
 export function describeStanding(failure: ClusterReport['failures'][number], describe: Describe): DescribedFailure {
-  const { of, at, code, message, remedy } = failure;
+  const { of, at, code, message, remedy, facts = {} } = failure;
   // A newer service may send error codes that this version does not know.
   if (!Object.hasOwn(ERROR_CODES, code)) {
     return { of, at, code, title: message, detail: message, remedy: remedy ?? '' };
   }
-  const error = EtcdOpsError.relayed(code as ErrorCode, { message, ...(remedy === undefined ? {} : { remedy }) });
+  const error = EtcdOpsError.relayed(code as ErrorCode, {
+    message,
+    facts,
+    ...(remedy === undefined ? {} : { remedy }),
+  });
   const described = describe(error);
   const omitted = described.isWhyOmitted && { isDetailOmitted: described.isWhyOmitted };
-  return { of, at, code, title: described.message, detail: described.why, ...omitted, remedy: described.remedy };
+  return {
+    of,
+    at,
+    code,
+    title: described.message,
+    message,
+    detail: described.why,
+    ...omitted,
+    remedy: described.remedy,
+  };
 }

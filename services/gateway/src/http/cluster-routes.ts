@@ -23,7 +23,7 @@ import {
   taskStartSchema,
   taskStateSchema,
 } from '@etcd-ops/http-api';
-import { pinFull, requestPin, takeFull } from '@etcd-ops/actions/backup';
+import { pinFull, requestPin, requireBackupName, takeFull } from '@etcd-ops/actions/backup';
 import type { Reads } from '@etcd-ops/actions/browse';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
@@ -129,7 +129,7 @@ export function clusterRoutes(
   };
 }
 
-function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsyncZod {
+function pinRoutes({ bus, reads }: Pick<FleetRoutesOptions, 'bus'> & { reads: Reads }): FastifyPluginAsyncZod {
   return async (app) => {
     // Keep waiting for the snapshot even if the browser disconnects, so that it still gets pinned under the requested name. Only a server
     // shutdown cancels the wait.
@@ -151,6 +151,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
         const { cluster } = request.params;
         const { name } = request.body;
         request.auditFacts = { name };
+        requireBackupName(name, (await reads.timeline(cluster)).pins);
         const full = await takeFull(
           bus,
           { name: cluster, timeouts: EARLIER_FULL_TIMEOUTS },

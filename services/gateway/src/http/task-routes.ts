@@ -1,4 +1,4 @@
-import { fleetTasksSchema, type FleetTasks } from '@etcd-ops/http-api';
+import { fleetTasksQuerySchema, fleetTasksSchema, type FleetTasks } from '@etcd-ops/http-api';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { listTasks } from '../fleet/describe-cluster.ts';
@@ -6,7 +6,6 @@ import { answer } from './answers.ts';
 import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { clusterScope } from './cluster-scope.ts';
 
-const TASKS_MAX = 300;
 const STATE_SORT_ORDER = ['running', 'failed', 'done'];
 
 /** Serves `GET /tasks`: the running and last finished tasks of all clusters that the user may see. */
@@ -20,7 +19,7 @@ export function taskRoutes({
       '/tasks',
       {
         config: { needs: 'see', values: 'none', clusters: 'permitted' },
-        schema: answer('Lists the tasks of all clusters', fleetTasksSchema),
+        schema: { ...answer('Lists the tasks of all clusters', fleetTasksSchema), querystring: fleetTasksQuerySchema },
       },
       async (request): Promise<FleetTasks> => {
         const { atMs, clusters } = clusterScope(request).narrow(await lines.read());
@@ -39,8 +38,8 @@ export function taskRoutes({
           );
         return {
           asOf: new Date(atMs).toISOString(),
-          tasks: tasks.slice(0, TASKS_MAX),
-          more: Math.max(0, tasks.length - TASKS_MAX),
+          tasks: tasks.slice(0, request.query.limit),
+          more: Math.max(0, tasks.length - request.query.limit),
         };
       },
     );

@@ -8,6 +8,7 @@ import {
 } from '@etcd-ops/bus';
 import { parseObjectKey } from '@etcd-ops/core';
 import { MESSAGE_LENGTH_MAX } from '@etcd-ops/health';
+import { truncated } from '@etcd-ops/texts';
 
 type Optional<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
 
@@ -44,7 +45,13 @@ export function buildReport(parts: ReportParts): ClusterReport {
 }
 
 /** Converts a finished task to the short form for a cluster's report, which omits most of the task's result details. */
-export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): ClusterReport['last'][string] {
+export function summarizeTask({
+  finishedAt,
+  ok,
+  tick,
+  summary,
+  earlierFailures,
+}: LastDone): ClusterReport['last'][string] {
   const { bytes, revision, plainBytes, lostKeys, blocked, isUnreadable, disagreeing } = readOverview(summary);
   const failure = ok ? undefined : readFailure(summary);
   return {
@@ -59,8 +66,13 @@ export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): Clus
     ...(disagreeing && { isDisagreement: true }),
     ...(blocked && { blocked }),
     ...(isUnreadable === true ? { isUnreadable } : {}),
-    ...(failure && { failure: { ...failure, message: failure.message.slice(0, MESSAGE_LENGTH_MAX) } }),
+    ...(failure && { failure: withShortMessage(failure) }),
+    ...(earlierFailures && { earlierFailures: earlierFailures.map(withShortMessage) }),
   };
+}
+
+function withShortMessage<Failed extends { message: string }>(failure: Failed): Failed {
+  return { ...failure, message: truncated(failure.message, MESSAGE_LENGTH_MAX) };
 }
 
 /**
@@ -94,7 +106,7 @@ export function lastProof(
     at: done.finishedAt,
     verdict,
     ...(provenTo === undefined ? {} : { revision: provenTo }),
-    ...(problem === undefined ? {} : { problem: problem.slice(0, MESSAGE_LENGTH_MAX) }),
+    ...(problem === undefined ? {} : { problem: truncated(problem, MESSAGE_LENGTH_MAX) }),
     ...(recoveryMs === undefined ? {} : { recoveryMs }),
   };
 }

@@ -11,8 +11,7 @@ import {
   type RestoreTarget,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { ValueError } from '@etcd-ops/texts';
-import { parsePinName } from '@etcd-ops/texts/parse';
+import { checkedPinName } from '@etcd-ops/actions/backup';
 import { READ_FLUSH_MS, resolveMoment, type GrowingBackups } from '@etcd-ops/actions/moment';
 import { specOf } from '../accept-request.ts';
 import { requireOwnRepository } from '../require-own-repository.ts';
@@ -57,7 +56,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
   const { plan, backups } = await resolveMoment(source, target, { nowMs, signal });
   const { record, warnings } = await createPin(store, {
     cluster,
-    name: name && checkedName(name),
+    name: name && checkedPinName(name),
     reason,
     nowMs,
     // If the request has an idempotency key (`tag`), pass no abort signal. An abort after a timeout would delete the new pin, although a
@@ -70,16 +69,6 @@ export async function changePin(request: PinRequest, { context, identities, sign
   });
   context.logger.info('pin-created', { cluster, pin: record.id, revision: record.revision });
   return { id: record.id, ...pinnedPosition(record), ...sendWarnings(warnings) };
-}
-
-function checkedName(name: string): string {
-  try {
-    return parsePinName(name);
-  } catch (error) {
-    if (!(error instanceof ValueError)) throw error;
-    const message = { en: `A pin cannot be named "${name}"`, zh: `固定点不能命名为 "${name}"` };
-    throw new EtcdOpsError('USAGE', { message, remedy: error.said });
-  }
 }
 
 function pinnedPosition(

@@ -26,6 +26,7 @@ import {
 } from '@etcd-ops/bus';
 import { locateStore, MESSAGE_LENGTH_MAX, withoutKnownAlarms, withStoreOutages } from '@etcd-ops/health';
 import { monotonicMs } from '@etcd-ops/core';
+import { truncated } from '@etcd-ops/texts';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { firstPage } from '../first-page.ts';
@@ -233,7 +234,7 @@ function toClusterReport(
     failures: failures
       // The failures are sorted newest first. Keep one for each source (`of`).
       .filter(({ of }, index) => failures.findIndex((newest) => newest.of === of) === index)
-      .map((failure) => ({ ...failure, message: failure.message.slice(0, MESSAGE_LENGTH_MAX) })),
+      .map((failure) => ({ ...failure, message: truncated(failure.message, MESSAGE_LENGTH_MAX) })),
   });
   return { ...report, ...describeStores(spec, done) };
 }

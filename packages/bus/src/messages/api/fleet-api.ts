@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { deletionAlarmSchema } from '../deletion-alarm.ts';
 import { failureSchema } from '../failure.ts';
+import { earlierFailuresSchema } from '../tasks/last-done.ts';
 import { unableMachineSchema } from '../instance.ts';
 import { mirrorReportSchema } from '../mirror-report.ts';
 import { lastApplySchema } from '../last-apply.ts';
@@ -46,6 +47,8 @@ const finishedSchema = z.object({
   /** Set if readers of the repository prevent garbage collection from deleting expired objects. */
   blocked: blockedSchema.exactOptional(),
   failure: failureSchema.exactOptional(),
+  /** The restores that failed shortly before this one, newest first. */
+  earlierFailures: earlierFailuresSchema.exactOptional(),
 });
 
 /** The newest test restore. */

@@ -63,7 +63,7 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
 /** One full snapshot. `isLeaving` means that retention will delete it. Its timeline is named only if the cluster has several. */
 function Row({
   cluster,
-  timeline: { pins, forks },
+  timeline: { pins, forks, fulls },
   full,
   pinLabel,
 }: ListProps & { full: Timeline['fulls'][number]; pinLabel: PinLabel }): ReactNode {
@@ -81,6 +81,8 @@ function Row({
         {isLeaving && <small className="tag">{texts.isLeaving}</small>}
         {pins
           .filter((pin) => pin.revision === revision && pin.timeline === timeline)
+          // The snapshots of an idle cluster have the same revision, and a pin keeps only one of them.
+          .filter((pin) => pin.full === key || !fulls.some((one) => one.key === pin.full && one.revision === revision))
           .map((pin) => (
             <div key={pin.id}>
               <Icon sign="flag" /> {pinLabel(pin)}

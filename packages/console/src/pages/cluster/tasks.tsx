@@ -1,14 +1,13 @@
-import type { ClusterTask, TaskRequest } from '@etcd-ops/http-api';
-import { useMutation } from '@tanstack/react-query';
+import type { ClusterTask } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
-import { ask, clusterPath } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Failure } from '../parts/failure.tsx';
-import { Prose } from '../parts/prose.tsx';
 import { tasksByCause, type ListedTask } from '../problems/causes.ts';
+import { TaskFailure } from './task-failure.tsx';
+import { useStartedTask } from './use-started-task.ts';
 import { useTimeLeft } from './use-time-left.ts';
 import { useClusterTexts } from './cluster-texts.ts';
 
@@ -19,37 +18,39 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
   const { cluster, tasks, onStart } = props;
   const texts = useClusterTexts();
   const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
-  const start = useMutation({
-    mutationFn: async (kind: TaskRequest['kind']) => await ask(clusterPath(cluster, 'tasks'), {}, { kind }),
-    onSuccess: onStart,
-  });
+  const { start, isBusy, isUnderWay, error } = useStartedTask(cluster, 'verify');
   return (
     <section aria-labelledby="tasks">
       <div className="section-head">
         <h2 id="tasks">{texts.tasks}</h2>
         <span aria-live="polite" className="quiet small">
-          {start.isSuccess && texts.asked}
+          {isBusy ? texts.alreadyRunning : isUnderWay && texts.asked}
         </span>
         <button
           type="button"
           className="button"
           disabled={isLimited || start.isPending}
           aria-describedby={noteId}
-          onClick={() => start.mutate('verify')}
+          onClick={() => start.mutate(undefined, { onSuccess: onStart })}
         >
           {texts.prove}
         </button>
       </div>
       {note}
-      {start.error !== null && <Failure error={start.error} />}
+      {error !== null && <Failure error={error} />}
       {tasks.length === 0 && <p className="soft">{texts.noTasks}</p>}
       <ul className="task-list">
-        {tasksByCause(tasks).map((task) => (
-          <Task key={`${task.kind}/${task.state}`} task={task} />
+        {tasksByCause(tasks).map((task, index) => (
+          <Task key={taskKey(task, index)} task={task} />
         ))}
       </ul>
     </section>
   );
+}
+
+/** Returns a React key that stays the same while a task is retried. Several restores can run, or have failed, at the same time. */
+export function taskKey({ kind, state, at }: ClusterTask, index: number): string {
+  return `${kind}/${state}/${state === 'running' ? index : kind === 'restore' ? at : ''}`;
 }
 
 /** Shows one task with its progress or outcome. `children` are rendered before its name. */
@@ -78,12 +79,15 @@ export function Task({ task, children }: { task: ListedTask; children?: ReactNod
       </span>
       <span className={state === 'failed' || unproven === 'failed' ? 'late' : 'quiet'}>
         {state === 'running' ? runningText : state === 'done' ? describeDone(when) : texts.failed(when)}
+        {task.isRetried === true && texts.retried}
         {isRepeated && texts.sameFailure}
       </span>
-      {failure !== undefined && !isRepeated && (
-        <p>
-          {failure.title}. <Prose text={failure.remedy} />
-        </p>
+      {failure !== undefined && !isRepeated && <TaskFailure failure={failure} />}
+      {failure !== undefined && isRepeated && (
+        <details className="task-failure">
+          <summary>{texts.showError}</summary>
+          <TaskFailure failure={failure} />
+        </details>
       )}
     </li>
   );

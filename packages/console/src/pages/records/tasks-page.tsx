@@ -1,25 +1,29 @@
 import type { FleetTasks } from '@etcd-ops/http-api';
-import type { ReactNode } from 'react';
+import { keepPreviousData } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { hrefOf } from '../base/route.ts';
 import { usePresent } from '../base/use-present.ts';
-import { Task } from '../cluster/tasks.tsx';
+import { Task, taskKey } from '../cluster/tasks.tsx';
 import { Stale } from '../fleet/fleet-page.tsx';
 import { PendingPage } from '../parts/failure.tsx';
 import { tasksByCause } from '../problems/causes.ts';
 import { useRecordTexts } from './record-texts.ts';
 
 const REFRESH_MS = 5_000;
+const TASKS_PER_PAGE = 300;
 
 /** Lists the running, failed and recently finished tasks of all clusters. */
 export function TasksPage(): ReactNode {
   const texts = useRecordTexts();
   const common = useTexts();
   const { language } = usePreferences();
+  const [limit, setLimit] = useState(TASKS_PER_PAGE);
   const { data, error, refetch, dataUpdatedAt, isOld } = usePresent({
-    queryKey: ['tasks', language],
-    queryFn: async () => await ask<FleetTasks>('tasks'),
+    queryKey: ['tasks', language, limit],
+    queryFn: async () => await ask<FleetTasks>('tasks', { limit }),
+    placeholderData: keepPreviousData,
     refetchInterval: REFRESH_MS,
   });
   document.title = `${common.tasks} – etcd-ops`;
@@ -36,14 +40,21 @@ export function TasksPage(): ReactNode {
       </div>
       <ul className="task-list">
         {tasksByCause(data.tasks).map((task, index) => (
-          <Task key={`${task.cluster}/${task.kind}/${task.state === 'running' ? index : ''}`} task={task}>
+          <Task key={`${task.cluster}/${taskKey(task, index)}`} task={task}>
             <a className="of-cluster" href={hrefOf({ page: 'timeline', cluster: task.cluster })}>
               {task.cluster}
             </a>
           </Task>
         ))}
       </ul>
-      {data.more > 0 && <p className="quiet small">{texts.moreTasks(data.more)}</p>}
+      {data.more > 0 && (
+        <p className="quiet small">
+          {texts.moreTasks(data.more)}{' '}
+          <button type="button" className="button" onClick={() => setLimit(limit + TASKS_PER_PAGE)}>
+            {texts.showMoreTasks}
+          </button>
+        </p>
+      )}
     </main>
   );
 }
