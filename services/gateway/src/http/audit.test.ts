@@ -48,9 +48,9 @@ test('a polled value is recorded once for each revision, and a search each time'
     method: ['GET', 'POST'],
     url: '/clusters/:cluster',
     config: { needs: 'see', values: valuesInSearch, clusters: 'own', isAudited: false },
-    handler: async () => ({ keys: ['a'], modRevisions: [revision] }),
+    handler: async () => (revision === 0 ? { keys: [], isUnchanged: true } : { keys: ['a'], modRevisions: [revision] }),
   });
-  for (revision of [5, 5, 6, 5]) await app.inject({ url: '/clusters/prod?cluster=other' });
+  for (revision of [5, 5, 0, 6, 5]) await app.inject({ url: '/clusters/prod?cluster=other' });
   for (revision of [7, 7]) await app.inject({ method: 'POST', url: '/clusters/prod' });
   expect(lines).toMatchObject([5, 6, 7, 7].map((one) => ({ cluster: 'prod', seen: [{ key: 'a', revisions: [one] }] })));
 });

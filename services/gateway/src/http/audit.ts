@@ -83,6 +83,8 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
     const { needs = 'nothing', values = 'none' } = accessOf(request);
     const { isAudited = needs !== 'nothing' && needs !== 'see' } = request.routeOptions.config;
     if (!isAudited && values === 'none') return;
+    // The poll of a value that has not changed shows nothing new.
+    if ((request.auditedAnswer as { isUnchanged?: true } | undefined)?.isUnchanged === true) return;
     const isOk = statusCode < 400;
     const line: AuditLine = {
       ...describeRequest(request, isOk ? 'ok' : (request.problemCode ?? String(statusCode))),
