@@ -53,5 +53,8 @@ function singleDeletionInWords({ what, name, namespace, keys, keysBefore, object
   const [count, total] = [formatCount(keys), keysBefore === undefined ? undefined : formatCount(keysBefore)];
   const en = `${count}${total === undefined ? '' : ` of ${total}`} keys`;
   const zh = `${count} 个 key${total === undefined ? '' : `（共 ${total} 个）`}`;
-  return name === '' ? { en, zh } : { en: `${en} below ${name}`, zh: `${name} 下的 ${zh}` };
+  if (name === '') return { en, zh };
+  return /[/:._-]$/.test(name)
+    ? { en: `${en} below ${name}`, zh: `${name} 下的 ${zh}` }
+    : { en: `${en} with the prefix ${name}`, zh: `前缀为 ${name} 的 ${zh}` };
 }

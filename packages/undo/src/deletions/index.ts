@@ -53,6 +53,7 @@ export { createdAmong, hashOfKey } from './key-creations.ts';
 export { KnownRegistries } from './known-registries.ts';
 export {
   commonFolder,
+  commonPrefix,
   deletionId,
   FINALIZING_MS,
   isContainer,

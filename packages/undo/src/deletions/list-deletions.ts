@@ -86,7 +86,7 @@ function areaOf(batch: DeletionBatch): string {
   return `${mode} ${shared.slice(0, shared.indexOf('/', 1) + 1)}`;
 }
 
-function commonPrefix(keys: readonly string[]): string {
+export function commonPrefix(keys: readonly string[]): string {
   let shared = keys[0] ?? '';
   for (const key of keys) {
     if (key.startsWith(shared)) continue;

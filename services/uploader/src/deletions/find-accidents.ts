@@ -2,6 +2,7 @@ import type { AlarmSettings, DeletionWatch } from '@etcd-ops/bus';
 import {
   closeMs,
   commonFolder,
+  commonPrefix,
   DELETION_GAP_MS,
   isCleanedUp,
   isContainer,
@@ -358,8 +359,9 @@ function lossesToMeasure(tallies: readonly Tally[]): { prefix: string; loss: Los
 
 function groupByPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]> {
   const found = new Map<string, SummaryRemoval[]>();
+  const stem = sharedStem(lost.map(({ removal }) => removal.key).filter(hasNoFolder));
   for (const one of lost) {
-    for (const prefix of prefixesOf(one)) {
+    for (const prefix of prefixesOf(one, stem)) {
       // Add the removal to the prefix's list, or start that list.
       if (found.get(prefix)?.push(one) === undefined) found.set(prefix, [one]);
     }
@@ -369,10 +371,10 @@ function groupByPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemo
 
 /**
  * Returns the prefixes of a deleted key. For a Kubernetes object, these are the API server's prefix (such as `/registry`), the prefix of
- * the object's kind, and the prefix of its namespace. For any other key, these are its parent paths. If the key has no parent path, its
- * first word is used.
+ * the object's kind, and the prefix of its namespace. For any other key, these are its parent paths. If the key has no parent path, they
+ * are its first word, its text before the first digit, and the `stem` that it shares with the other such keys of its deletion.
  */
-function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
+function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval, stem: string): string[] {
   if (object !== undefined) {
     const { kindPrefix, namespace } = object.location;
     return [`${registry}/`, kindPrefix, ...(namespace === undefined ? [] : [`${kindPrefix}${namespace}/`])];
@@ -382,5 +384,15 @@ function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): str
   for (let end = key.indexOf('/'); end !== -1 && prefixes.length <= FOLDER_DEPTH_MAX; end = key.indexOf('/', end + 1)) {
     prefixes.push(key.slice(0, end + 1));
   }
-  return prefixes.length > 1 ? prefixes : [...prefixes, ...(/^[^:._-]+[:._-]/.exec(key) ?? [])];
+  if (!hasNoFolder(key)) return prefixes;
+  return [...new Set([...prefixes, ...(/^[^:._-]+[:._-]/.exec(key) ?? []), ...(/^\D+(?=\d)/.exec(key) ?? []), stem])];
+}
+
+function hasNoFolder(key: string): boolean {
+  return key.lastIndexOf('/') <= 0;
+}
+
+/** Returns the common prefix of keys up to its first digit. With digits, removing the oldest of numbered keys would empty a prefix. */
+function sharedStem(keys: readonly string[]): string {
+  return keys.length < 2 ? '' : /^\D*/.exec(commonPrefix(keys))![0];
 }

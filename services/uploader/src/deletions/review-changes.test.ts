@@ -125,6 +125,25 @@ describe('a share of a prefix', () => {
     expect(cluster.accidents).toMatchObject([{ name: 'user:', keysBefore: 100, revision, isSum }]);
   });
 
+  test.each([
+    ['flat', numbered('flat', 22)],
+    ['/flat', numbered('/flat', 22)],
+    ['option', 'ABCDEFGHIJKLMNOPQRSTUV'.split('').map((letter) => `option${letter}`)],
+  ])('keys without a folder count under the prefix %s', async (name, keys) => {
+    const cluster = await withKeys([...keys, ...numbered('/config/', 100)]);
+    cluster.delete(...keys);
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toMatchObject([{ name, keys: 22, keysBefore: 22 }]);
+  });
+
+  test('the oldest of many numbered keys without a folder raise nothing', async () => {
+    const keys = Array.from({ length: 100 }, (_, index) => `job${1_000 + index}`);
+    const cluster = await withKeys(keys);
+    cluster.delete(...keys.slice(0, 30));
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toEqual([]);
+  });
+
   test('the same accident twice raises two alarms', async () => {
     const keys = numbered('/config/', 30);
     const cluster = await withKeys(keys);
