@@ -175,6 +175,8 @@ export {
   type DeletedList,
   type DeletedRequest,
   listedAccidentSchema,
+  valueComparisonSchema,
+  type ValueComparison,
   type ListedDeletionFacts,
 } from './messages/api/deleted-api.ts';
 export {

@@ -97,6 +97,7 @@ export const taskStateSchema = z.object({
     .object({ path: z.string(), bytes: z.int(), sha256: z.string() })
     .exactOptional()
     .describe('The snapshot file that a restore wrote'),
+  continuesAt: revisionSchema.exactOptional().describe('The revision to which a finished restore has bumped'),
   failure: describedFailureSchema.exactOptional(),
 });
 export type TaskState = z.infer<typeof taskStateSchema>;

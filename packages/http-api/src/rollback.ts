@@ -7,7 +7,7 @@ const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
 /** A kind of object that a rollback deletes only with explicit consent, because deleting such an object may also destroy data. */
 export type GuardedDeletion = z.infer<typeof guardedSchema>;
 
-const { select, registryPrefix } = planRequestSchema.shape;
+const { select, registryPrefix, listsAll } = planRequestSchema.shape;
 const { release, lastChange } = rollbackRequestSchema.shape;
 
 /**
@@ -20,6 +20,7 @@ export const rollbackPlanRequestSchema = z.strictObject({
   release: release.describe('Limits the rollback to this Helm release in the selected namespace'),
   lastChange: lastChange.describe('Undoes the newest change of a single key. The point in time in the path is ignored'),
   registryPrefix,
+  listsAll,
   ...rollbackOptionsShape,
 });
 export type RollbackPlanRequest = z.infer<typeof rollbackPlanRequestSchema>;

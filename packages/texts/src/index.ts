@@ -19,7 +19,17 @@ export { isUnknownState, MOMENT_OPTIONS, statesOffered } from './states-offered.
 export { sentWarningsIn, warningTexts, whyStateIsUnknownZh } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
 export { showTimesIn, withShownTimes } from './shown-zone.ts';
-export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
+export { deletionStanding, needsComparison, type DeletionStanding } from './deletion-standing.ts';
+export {
+  formatTime,
+  formatExactTime,
+  formatAgo,
+  formatReached,
+  formatAhead,
+  formatLag,
+  formatSpan,
+  isInFuture,
+} from './times.ts';
 export { shortened, truncated, visible } from './visible.ts';
 export { INVARIANT_IDS, OFF_TEXTS, TRUTHS, type InvariantId, type Invariants, type Truth } from './invariants.ts';
 export {

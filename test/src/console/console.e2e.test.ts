@@ -79,11 +79,16 @@ describe('the console in a browser', skipFor(reason), () => {
     await field.fill(time);
     await field.press('Enter');
     await warning.waitFor();
+    expect(await warning.innerText()).not.toContain('etcd-ops');
+    await page.getByRole('button', { name: 'Continue with the state after the pause' }).waitFor();
+    await checkPage(page, 'paused-timeline', { inOneTheme: true });
     for (const [link, shown] of [
       [/^See the keys at/, '.when .older-state'],
       [/^Restore/, '.restore .older-state'],
     ] as const) {
       await page.locator('.moment-panel').getByRole('link', { name: link }).click();
+      await page.locator(shown).waitFor();
+      await page.reload();
       await page.locator(shown).filter({ has: warning }).waitFor();
       await checkPage(page, `paused${shown.split(' ')[0]}`, { inOneTheme: true });
       await page.goBack();
@@ -96,7 +101,10 @@ describe('the console in a browser', skipFor(reason), () => {
         .locator('.moment-panel')
         .getByRole('link', { name: /^Restore/ })
         .click();
-      await page.getByRole('button', { name: `Continue with the state ${side} the pause` }).click();
+      await page
+        .locator('.restore')
+        .getByRole('button', { name: `Continue with the state ${side} the pause` })
+        .click();
       await page.getByRole('radio', { name: /^The chosen time/, checked: true }).waitFor();
       expect(decodeURIComponent(page.url())).toContain(`${side === 'after' ? shop.newest : lastTimed}@1`);
       await page.goBack();
@@ -140,7 +148,10 @@ describe('the console in a browser', skipFor(reason), () => {
     await pressByKeyboard(page, page.getByRole('button', { name: 'Now', exact: true }));
     await page.getByText('As in the newest backup').waitFor();
     await page.getByRole('button', { name: 'Newest', pressed: true }).waitFor();
-    await pressByKeyboard(page, page.getByRole('button', { pressed: false, name: /^(?:\w+ )?\d\d:\d\d:\d\d$/ }));
+    await pressByKeyboard(
+      page,
+      page.getByRole('button', { pressed: false, name: /^(?:[\d-]+ )?\d\d:\d\d:\d\d\.\d{3}$/ }),
+    );
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
 
     await pressByKeyboard(page, page.getByRole('link', { name: 'Restore', exact: true }));

@@ -163,7 +163,9 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     const found = await keys.read(CONFIG.map((key) => Buffer.from(key)));
     expect(found.map(({ value }) => value.toString())).toEqual(CONFIG.map(() => VALUE));
     await daemon.tasks.store((await keys.readTogether([])).revision);
-    expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]);
+    expect((await deleted(...remote)).deletions).toMatchObject([
+      { state: 'back', comparison: { outcome: 'restored' } },
+    ]);
     expect(await succeed('status', '--verbose', ...remote)).toContain('the keys exist again');
   });
 
@@ -174,7 +176,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     await page
       .locator('.bursts li')
       .filter({ has: page.locator('strong.back') })
-      .getByText('Keys are back')
+      .getByText('Restored')
       .waitFor();
     await checkPage(page, 'deletion-back', { inOneTheme: true });
     await page.getByRole('link', { name: 'Deleted', exact: true }).click();

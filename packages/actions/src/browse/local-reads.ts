@@ -156,13 +156,17 @@ export class LocalReads implements Reads {
     return await continuedTimeline(this.#source(cluster), running);
   }
 
-  async deleted(cluster: string, { routine, namespace, ...query }: DeletedQuery): Promise<Deleted> {
+  async deleted(cluster: string, { routine, namespace, keysOf, ...query }: DeletedQuery): Promise<Deleted> {
     const request = {
       ...query,
       routine: routine === 'show',
       ...(namespace !== undefined && { namespace: [namespace] }),
     };
-    return await listDeleted(request, await requireOwnRepository(this.#source(cluster)), {});
+    const repository = await requireOwnRepository(this.#source(cluster));
+    if (keysOf === undefined) return await listDeleted(request, repository, {});
+    const list = await listDeleted({ ...request, limit: 0 }, repository, { namesAllKeys: true });
+    const deletions = list.deletions.filter(({ id, accident }) => id === keysOf || accident?.id === keysOf);
+    return { ...list, deletions, total: deletions.length };
   }
 
   async planAgainstBackup(momentRef: MomentRef, body: PlanRequest): Promise<UndeleteSummary> {
@@ -183,7 +187,7 @@ export class LocalReads implements Reads {
         const target = { kind: 'backup' as const, moment };
         const { result } = await planUndelete(request, { backups, target, memory, allowsEmpty: true });
         return {
-          ...summarizePlan(result),
+          ...summarizePlan(result, body),
           comparedWith: { revision: moment.facts.revision, ...isoTime(moment.facts.observedMs) },
           command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
         };

@@ -22,6 +22,7 @@ interface Surroundings {
   timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];
+  namesAllKeys: boolean;
 }
 
 /**
@@ -30,7 +31,7 @@ interface Surroundings {
  */
 export async function describeDeletions(
   shown: readonly ListedDeletion[],
-  { all, accidents, unread, timeline, restorable, pins }: Surroundings,
+  { all, accidents, unread, timeline, restorable, pins, namesAllKeys }: Surroundings,
 ): Promise<ListedDeletionFacts[]> {
   // A key may have been deleted again later. Whether it exists now depends on its last removal.
   const lastRemovalByKey = new Map<string, SummaryRemoval>();
@@ -66,9 +67,9 @@ export async function describeDeletions(
       ...nameDeletion(deletion),
       kind,
       ...countsOf(deletion),
-      examples: lastingOf(deletion)
-        .slice(0, EXAMPLES_MAX)
-        .map(({ removal }) => latin1KeyText(removal.key)),
+      examples: (namesAllKeys ? deletion.removals : lastingOf(deletion).slice(0, EXAMPLES_MAX)).map(({ removal }) =>
+        latin1KeyText(removal.key),
+      ),
       revision,
       lastRevision,
       ...(deletion.timeline === timeline ? {} : { timeline: deletion.timeline }),

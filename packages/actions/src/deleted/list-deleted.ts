@@ -15,6 +15,8 @@ const LIMIT = 50;
 export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'signal'> {
   /** Reports the progress of reading the deltas that have no deletion summary. */
   onBytes?: ((done: number, total: number) => void) | undefined;
+  /** Lists every deleted key in `examples`. */
+  namesAllKeys?: boolean;
 }
 
 /**
@@ -65,6 +67,7 @@ export async function listDeleted(
     total: wanted.length,
     deltaBytes: found.deltaBytes,
     deletions: await describeDeletions(wanted.slice(0, limit || undefined), {
+      namesAllKeys: context.namesAllKeys === true,
       all: found.deletions,
       accidents: found.accidents,
       unread: found.unread,

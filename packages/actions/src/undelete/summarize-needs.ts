@@ -2,11 +2,8 @@ import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { Awaiting } from './missing-keys.ts';
 import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 
-const BLOCKERS_MAX = 5;
-const REFERENCES_MAX = 12;
-
 /**
- * Returns a short summary of the problems that an undelete or a rollback faces. `holders` are the objects whose finalizers block a
+ * Returns a summary of the problems that an undelete or a rollback faces. `holders` are the objects whose finalizers block a
  * terminating namespace. `missingReferences` are objects that the restored objects refer to, but that do not exist. Both use kubectl
  * notation, such as `secrets/db -n shop`.
  */
@@ -18,14 +15,13 @@ export function summarizeNeeds(result: Awaiting & Pick<UndeleteResult, 'missingR
   };
   const holders = heldNamespaces
     .flatMap((one) => one.holders)
-    .slice(0, BLOCKERS_MAX)
     .map(({ key, finalizers }) => ({ name: nameOf(key), finalizers }));
   return {
     ...(terminating && { terminating }),
     ...(skipsTerminating === true && { skipsTerminating }),
     ...(holders.length > 0 && { holders }),
     ...(missingReferences && {
-      missingReferences: missingReferences.slice(0, REFERENCES_MAX).map(({ key }) => nameOf(key)),
+      missingReferences: missingReferences.map(({ key }) => nameOf(key)),
     }),
   };
 }

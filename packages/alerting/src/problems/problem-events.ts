@@ -14,6 +14,10 @@ const FLAPPING = {
   en: 'This problem comes and goes, so `status` may not show it. ',
   zh: '此问题反复出现，因此 `status` 可能看不到它。',
 };
+const DELETION_ENDED = {
+  en: ' The alarm also ends if the keys exist again with other values. `etcd-ops deleted` shows whether the old values are back.',
+  zh: '即使 key 以其他值重新出现，告警也会结束。`etcd-ops deleted` 可显示旧值是否已找回。',
+};
 
 /** Builds the entry of the notification log for an alert that begins to fire. */
 export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAlert {
@@ -63,9 +67,10 @@ export function resolvedEvent(alerts: readonly LoggedAlert[], what: EventType, {
   const [from, to] = [formatTime(beganAt), formatTime(at)];
   // The message is empty for a deletion alert of an encrypted repository, because `repositoryLog` does not store key names.
   const message = alert.message || { en: 'Keys were deleted.', zh: '有 key 被删除。' }[language];
+  const note = alert.id === 'deletion' ? DELETION_ENDED[language] : '';
   const text = {
-    en: `ENDED ${name}, ${to}: The problem that began at ${from} has ended. It was: ${message}`,
-    zh: `【已结束】${name}，${to}：始于 ${from} 的问题已不存在。该问题是：${message}`,
+    en: `ENDED ${name}, ${to}: The problem that began at ${from} has ended. It was: ${message}${note}`,
+    zh: `【已结束】${name}，${to}：始于 ${from} 的问题已不存在。该问题是：${message}${note}`,
   }[language];
   return buildEvent({ ...alert, message }, { what, at, text }, 'ended');
 }

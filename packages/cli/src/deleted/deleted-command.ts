@@ -10,8 +10,8 @@ export const deletedCommand = defineCommand({
   task: 'recover',
   summary: { en: 'list what was deleted, newest first', zh: '列出被删除的内容，最新的在前' },
   description: {
-    en: 'Lists each deletion with its time, what was deleted, whether the keys exist again, and an ID for `etcd-ops undelete --deletion`. If you select keys or objects, only deletions that removed at least one of them are listed. The command reads the summaries of deletions that are stored with the backups. If a delta (incremental backup) has no summary, the command reads the delta itself. It needs neither a full snapshot nor the cluster.',
-    zh: '列出每次删除的时间、内容、是否已恢复，以及供 `etcd-ops undelete --deletion` 使用的 ID。指定 key 或对象时，只列出涉及它们的删除。读取与备份一同保存的摘要，没有摘要时读取增量备份；既不需要全量备份，也不访问集群。',
+    en: 'Lists each deletion with its time, what was deleted, whether the old values are back, and an ID for `etcd-ops undelete --deletion`. If you select keys or objects, only deletions that removed at least one of them are listed. The command reads the summaries of deletions that are stored with the backups. If a delta (incremental backup) has no summary, the command reads the delta itself. If deleted keys exist again, it compares their values in the newest backup with those before the deletion. It does not need the cluster.',
+    zh: '列出每次删除的时间、内容、是否已恢复，以及供 `etcd-ops undelete --deletion` 使用的 ID。指定 key 或对象时，只列出涉及它们的删除。读取与备份一同保存的摘要，没有摘要时读取增量备份。若被删除的 key 已重新存在，则比较它们在最新备份中的值与删除前的值。不访问集群。',
   },
   argument: {
     name: 'key',
@@ -23,7 +23,7 @@ export const deletedCommand = defineCommand({
   flags: deletedFlags,
   help: {
     about: {
-      en: 'Lists each deletion with its time, what was deleted, whether the keys exist again, and the ID for undoing it. Needs only the backups.',
+      en: 'Lists each deletion with its time, what was deleted, whether the old values are back, and the ID for undoing it. Needs only the backups.',
       zh: '列出每次删除的时间、内容、是否已找回，以及用于撤销的 ID。只需要备份。',
     },
     flags: ['since', 'prefix', 'namespace', 'limit', 'routine'],

@@ -2,7 +2,7 @@ import { backupReadFlags } from '../options/backup-read-options.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { boolean, count, time } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { keysFlags } from '../options/keys-options.ts';
+import { cacheFlags, keysFlags } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
 
@@ -17,6 +17,11 @@ export const deletedFlags = {
     default: 50,
     en: 'maximum number of deletions to list; 0 lists all',
     zh: '最多列出的条数；0 表示全部',
+  }),
+  compare: count({
+    defaultText: { en: '10', zh: '10' },
+    en: 'maximum number of deletions whose recreated keys are compared with their old values; this reads a full snapshot, unless it is 0',
+    zh: '最多为多少次删除比较重新出现的 key 与其旧值；比较需要读取全量备份，0 表示不比较',
   }),
   ...keysFlags,
   ...kubernetesFlags,
@@ -36,6 +41,7 @@ export const deletedFlags = {
   }),
   ...remoteReadFlags,
   ...backupReadFlags,
+  ...cacheFlags,
   ...outputFlags,
   ...progressFlags,
 };

@@ -3,8 +3,10 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import {
   accidentInWords,
   deletionInWords,
+  deletionStanding,
   formatCount,
   formatTime,
+  needsComparison,
   renderTable,
   shellLine,
   type Language,
@@ -14,10 +16,13 @@ import { reachFlags } from '../output/reach-flags.ts';
 /** The maximum number of deletions listed for one accident, which can be large, for example if a script deletes namespaces in a loop. */
 const PARTS_MAX = 8;
 
+/** A deletion or an accident. */
+type Row = Pick<ListedDeletionFacts, 'id' | 'time' | 'before' | 'keys' | 'state' | 'back' | 'lasting' | 'comparison'>;
+
 const EN = {
   headings: ['id', 'time', 'keys', 'back', 'what'],
-  states: { deleting: 'still deleting', deleted: 'no', back: 'yes', unknown: 'unknown' },
-  partly: (back: string, of: string) => `${back} of ${of}`,
+  answers: { deleting: 'still deleting', no: 'no', yes: 'restored', unknown: 'unknown' },
+  notCompared: 'Use --compare with a higher number to compare the values of more deletions.',
   routine: 'routine',
   expired: 'lease expired',
   notRestorable: 'the state before the deletion is not in the backups',
@@ -38,8 +43,8 @@ const EN = {
 
 const ZH: typeof EN = {
   headings: ['ID', '时间', 'key 数', '已恢复', '内容'],
-  states: { deleting: '仍在删除', deleted: '否', back: '是', unknown: '未知' },
-  partly: (back, of) => `${back} / ${of}`,
+  answers: { deleting: '仍在删除', no: '否', yes: '是', unknown: '未知' },
+  notCompared: '为 --compare 指定更大的数，可比较更多删除的值。',
   routine: '例行',
   expired: '租约过期',
   notRestorable: '备份中没有删除前的状态',
@@ -60,7 +65,7 @@ const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
 /**
  * Renders the table of `etcd-ops deleted`, followed by an undo command. Related deletions are grouped as one accident. The column "back"
- * says whether the deleted keys exist again. A time with `<` means that only an upper bound is known.
+ * says whether the old values are back. A time with `<` means that only an upper bound is known.
  */
 export function renderDeleted(
   { deletions, total, gaps, since, until }: DeletedList,
@@ -71,17 +76,19 @@ export function renderDeleted(
   const byAccident = Map.groupBy(deletions, ({ id, accident }) => accident?.id ?? id);
   const rows = [...byAccident.values()].flatMap((parts) => tableRows(parts, { language, showAll }));
   // The suggested command undoes the first listed deletion that is worth undoing.
-  const undoable = deletions.find(
-    ({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine,
-  );
+  const candidates = deletions.filter(({ isRestorable, isRoutine }) => isRestorable && !isRoutine);
+  const notRestored = candidates.filter((one) => deletionStanding(one, one.comparison).answer !== 'yes');
+  const undoable = notRestored.find(({ state }) => state !== 'back') ?? notRestored[0];
+  const hasUncompared = candidates.some((one) => needsComparison(one) && one.comparison === undefined);
   return [
     ...(total === 0
       ? [texts.none(...period)]
       : [renderTable(texts.headings, rows), '', texts.span(deletions.length, total, ...period)]),
     ...gaps.map(({ first, last }) => texts.gap(formatCount(first), formatCount(last))),
     ...(deletions.length < total ? [texts.more] : []),
+    ...(hasUncompared ? [texts.notCompared] : []),
     ...(withRoutine ? [] : [texts.hidden]),
-    ...(undoable === undefined ? [] : [texts.undo(undoCommand(undoable.accident?.id ?? undoable.id))]),
+    ...(undoable === undefined ? [] : [texts.undo(undoCommand(undoable.accident ?? undoable))]),
   ].join('\n');
 }
 
@@ -91,12 +98,10 @@ function tableRows(
   { language, showAll }: { language: Language; showAll: boolean },
 ): string[][] {
   const texts = TEXTS[language];
-  const cells = (one: Pick<ListedDeletionFacts, 'time' | 'before' | 'keys' | 'state' | 'back' | 'lasting'>) => [
+  const cells = (one: Row) => [
     one.before === undefined ? formatTime(one.time ?? '') : `<${formatTime(one.before)}`,
     formatCount(one.keys),
-    one.state === 'partly-back'
-      ? texts.partly(formatCount(one.back), formatCount(one.lasting))
-      : texts.states[one.state],
+    texts.answers[deletionStanding(one, one.comparison).answer],
   ];
   const { accident } = parts[0]!;
   if (accident === undefined) return parts.map((one) => [one.id, ...cells(one), whatOf(one, language, texts)]);
@@ -108,7 +113,11 @@ function tableRows(
     ...(parts.length < accident.parts ? [texts.otherParts(accident.parts - parts.length)] : []),
   ];
   return [
-    [accident.id, ...cells(accident), accidentInWords(accident.parts)[language]],
+    [
+      accident.id,
+      ...cells(accident),
+      withNotes(accidentInWords(accident.parts)[language], reasonOf(accident, language), texts),
+    ],
     ...shown.map((one) => [`  ${one.id}`, ...cells(one), `  ${whatOf(one, language, texts)}`]),
     ...notes.map((note) => ['', '', '', '', `  ${note}`]),
   ];
@@ -120,12 +129,25 @@ function whatOf(deletion: ListedDeletionFacts, language: Language, texts: typeof
     ...(registryPrefix === REGISTRY_PREFIX ? [] : [registryPrefix]),
     ...(isRoutine === true ? [kind === 'lease' ? texts.expired : texts.routine] : []),
     ...(isRestorable ? [] : [texts.notRestorable]),
+    ...reasonOf(deletion, language),
     ...(pinnedUntil === undefined ? [] : [texts.pinned]),
   ];
-  const what = deletionInWords(deletion)[language];
+  return withNotes(deletionInWords(deletion)[language], notes, texts);
+}
+
+function withNotes(what: string, notes: readonly string[], texts: typeof EN): string {
   return notes.length === 0 ? what : texts.withNotes(what, notes);
 }
 
-function undoCommand(id: string): string {
-  return shellLine(['etcd-ops', 'undelete', '--deletion', id, ...reachFlags(['undelete'])]);
+/** Explains the column "back", with the error code of a comparison that failed. */
+function reasonOf(row: Row, language: Language): string[] {
+  return [deletionStanding(row, row.comparison).reason?.[language], row.comparison?.error].filter(
+    (note) => note !== undefined,
+  );
+}
+
+function undoCommand({ id, comparison }: Row): string {
+  // Without --overwrite, an undelete would leave the other values as they are.
+  const overwrite = comparison?.outcome === 'different' ? ['--overwrite'] : [];
+  return shellLine(['etcd-ops', 'undelete', '--deletion', id, ...overwrite, ...reachFlags(['undelete'])]);
 }

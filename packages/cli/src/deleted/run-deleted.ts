@@ -1,8 +1,10 @@
-import { deletedOverNats, listDeleted, type DeletedRequest } from '@etcd-ops/actions/deleted';
+import { compareDeletions, deletedOverNats, listDeleted, type DeletedRequest } from '@etcd-ops/actions/deleted';
 import { readEncryptionConfig } from '@etcd-ops/actions/selection';
+import { backupsInStore } from '@etcd-ops/actions/undelete';
 import type { DeletedList } from '@etcd-ops/bus';
 import { DamagedObjectError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
+import { momentCacheOf } from '../moments/cache-env.ts';
 import { historyOfFlags } from '../moments/read-context.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { connectReader, given, isoTime } from '../moments/remote-reads.ts';
@@ -37,6 +39,7 @@ export async function runDeleted(typed: DeletedOptions, words: readonly string[]
     since: isoTime(options.since),
     routine: options.routine || undefined,
     limit,
+    compare: options.compare,
     timeline,
   });
   const list = await (options.nats === undefined ? readLocally : askRestorers)(request, options, signal);
@@ -59,7 +62,15 @@ async function readLocally(
   const line = new ProgressLine(process.stderr, options.progress);
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const onBytes = (done: number, total: number): void => line.update('history', done, total);
-  return await listDeleted(request, repository, { encryption, signal, onBytes }).finally(() => line.clear());
+  const list = await listDeleted(request, repository, { encryption, signal, onBytes }).finally(() => line.clear());
+  // A temporary conversion of another tool's backups is not cached.
+  const cache = { ...momentCacheOf(options), ...(repository.isTranslated && { bytesMax: 0 }) };
+  const stored = { cluster: list.cluster, reach: () => Promise.resolve(repository), cache };
+  return await compareDeletions(list, request, {
+    encryption,
+    signal,
+    backups: (opened) => backupsInStore(stored, opened),
+  });
 }
 
 async function askRestorers(

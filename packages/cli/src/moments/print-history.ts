@@ -1,7 +1,7 @@
 import type { HistoryResult } from '@etcd-ops/actions/reads';
 import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
-import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/texts';
+import { changeLine, formatBytes, formatCount, formatExactTime, ownText, terminalLanguage } from '@etcd-ops/texts';
 import { hex } from '../inspect/inspection.ts';
 import { ByteOutput } from '../output/byte-output.ts';
 import type { DecryptedValues } from './decrypted-values.ts';
@@ -19,8 +19,8 @@ interface HistoryPrintOptions {
 type Change = Pick<HistoryEntry, 'key' | 'put'>;
 
 const TABLE_HEADER = {
-  en: `     revision  time                   change         size  lease             key\n`,
-  zh: `     revision  时间                   操作           大小  租约              key\n`,
+  en: `     revision  time                       change         size  lease             key\n`,
+  zh: `     revision  时间                       操作           大小  租约              key\n`,
 };
 const NO_CHANGE = { en: 'The backups contain no changes to the selected keys.\n', zh: '备份中没有所选 key 的变更。\n' };
 /** The memory limit for the previous values that --diff keeps for comparison. */
@@ -94,12 +94,11 @@ class LastValues {
 
 /** Formats one line of the history. A time with `<` means that the revision was written at or before that time. */
 function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: HistoryEntry): string {
-  const time =
-    reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${formatTime(new Date(reachedMs).toISOString())}`;
+  const time = reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${formatExactTime(reachedMs)}`;
   const size = put === undefined ? '' : formatBytes(storedBytes);
   const lease = put === undefined || put.lease === 0n ? '' : hex(put.lease);
   const change = put === undefined ? 'delete' : put.version === 1 ? 'create' : 'put';
-  return `${formatCount(revision).padStart(13)} ${time.padEnd(22)} ${change.padEnd(6)}  ${size.padStart(9)}  ${lease.padEnd(16)}  ${keyText(key)}\n`;
+  return `${formatCount(revision).padStart(13)} ${time.padEnd(26)} ${change.padEnd(6)}  ${size.padStart(9)}  ${lease.padEnd(16)}  ${keyText(key)}\n`;
 }
 
 /** Returns the JSON of `origin` without its closing brace, followed by the start of the `history` array. */

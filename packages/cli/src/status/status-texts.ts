@@ -134,7 +134,8 @@ const EN = {
   },
   failure: ({ kind, at, attempts, cause }: { kind: string; at: string; attempts: number; cause: string }) =>
     `${kind}, ${at}${attempts === 1 ? '' : `, ${attempts} attempts`}: ${cause}`,
-  back: (what: string, at: string) => `${what}, ${at}; the keys exist again`,
+  back: (what: string, at: string) =>
+    `${what}, ${at}; the keys exist again, and ${TERMINAL.command('deleted')} shows whether they have their old values`,
   gone: (what: string, at: string, until: string | undefined) =>
     `${what}, ${at}; the state before the deletion is ${until === undefined ? 'NOT pinned' : `pinned until ${until}`}`,
   moreDeletions: (count: number) => `${count} more within a day: see ${TERMINAL.command('deleted')}`,
@@ -266,7 +267,7 @@ const ZH: StatusTexts = {
   },
   failure: ({ kind, at, attempts, cause }) =>
     `${kind}，${at}${attempts === 1 ? '' : `，已尝试 ${attempts} 次`}：${cause}`,
-  back: (what, at) => `${what}，${at}；key 已重新存在`,
+  back: (what, at) => `${what}，${at}；key 已重新存在，${TERMINAL.command('deleted')} 可显示它们是否为删除前的值`,
   gone: (what, at, until) => `${what}，${at}；删除前的状态${until === undefined ? '未被固定' : `已固定至 ${until}`}`,
   moreDeletions: (count) => `一天内另有 ${count} 次，见 ${TERMINAL.command('deleted')}`,
   range: ({ from, to, timeline }) => `时间线 ${timeline} 的 revision ${formatCount(from)} 至 ${formatCount(to)}`,

@@ -28,6 +28,8 @@ export const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim'
  * the object's uid.
  */
 const BOUND_KINDS = new Set(['Service', 'Pod', 'Job', 'ResourceClaim']);
+/** Follows the addresses in the `detail` of a Service that differs in more than its addresses. */
+const OTHER_CONTENT = ', content';
 /** The fields that the API server does not allow to be updated, because other objects depend on them. */
 const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
   Deployment: ['spec.selector'],
@@ -75,8 +77,9 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
     return overwrites ? { plain: jsonValue(node) } : { reason: 'recreated', detail: 'labels, taints' };
   }
   const moved = areReadable && isRecreated ? movedAddresses(kind, old, now) : undefined;
-  if (moved !== undefined) return moved;
-  if (areReadable && hasSameContent(saved, { old, now, isRecreated, options })) return 'present';
+  const isSame = areReadable && hasSameContent(saved, { old, now, isRecreated, options });
+  if (moved !== undefined) return isSame ? moved : { ...moved, detail: `${moved.detail}${OTHER_CONTENT}` };
+  if (isSame) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
   // From here on, the content differs. The same object is overwritten as a whole, and a recreated one only gets the old content.
   if (!isRecreated) return overwrites ? { plain: plainValue(saved) } : { reason: changeReason(saved, live.stored) };
@@ -105,6 +108,11 @@ export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): 
   if (kind !== 'Service') return undefined;
   const [before, after] = [old, now].map((service) => Object.values(addressesOf(service)).flat().join(' ') || 'none');
   return before === after ? undefined : { reason: 'identity', detail: `${before} -> ${after}` };
+}
+
+/** Returns whether a Service is left out only because Kubernetes gave it other addresses, as it does for an undelete through its API. */
+export function hasOnlyMoved({ reason, detail = '' }: { reason: string; detail?: string | undefined }): boolean {
+  return reason === 'identity' && detail.includes(' -> ') && !detail.endsWith(OTHER_CONTENT);
 }
 
 /** If an object was deleted and created again, returns the field that prevents overwriting the new object with the old content. */

@@ -107,7 +107,7 @@ export function clusterRoutes(
         if (!clusterScope(request).has(job.cluster)) return { state: 'unknown' as const };
         const { state, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = job.progress ?? {};
-        const { file } = readSummary('restore', job.summary);
+        const { file, bumped } = readSummary('restore', job.summary);
         const taskFailure =
           failure === undefined ? undefined : { ...failure, of: kind, at: job.finishedAt ?? acceptedAt };
         return {
@@ -117,6 +117,7 @@ export function clusterRoutes(
           ...(bytesDone === undefined ? {} : { bytesDone }),
           ...(bytesTotal === undefined ? {} : { bytesTotal }),
           ...(file === undefined ? {} : { file }),
+          ...(bumped && { continuesAt: bumped.revision }),
           ...(taskFailure === undefined
             ? {}
             : { failure: describeStanding(taskFailure, describeFor(headers, describeFailure)) }),

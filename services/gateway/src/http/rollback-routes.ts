@@ -59,7 +59,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
         return {
-          ...summarizeRollback(plan),
+          ...summarizeRollback(plan, body.listsAll),
           command: rollbackCommand({ ...request, registryPrefix: plan.result.registryPrefixes! }, flags),
           ...sealPlan(seal, plan),
         };

@@ -11,7 +11,10 @@ const EXAMPLES_MAX = 12;
  * Condenses a planned rollback into counts and examples for the web console. `confirm` groups the deletions that need a separate
  * confirmation, such as those of PersistentVolumeClaims. `leftOut` lists the keys that the rollback skips, grouped by reason.
  */
-export function summarizeRollback({ request, result }: RollbackPlan): Omit<RollbackSummary, 'command' | 'plan'> {
+export function summarizeRollback(
+  { request, result }: RollbackPlan,
+  listsAll = false,
+): Omit<RollbackSummary, 'command' | 'plan'> {
   const { changes, confirm = [], notFound, otherCluster } = result;
   const shortName = keyNamer(result);
   const hasOneNamespace = request.namespace?.length === 1;
@@ -19,7 +22,7 @@ export function summarizeRollback({ request, result }: RollbackPlan): Omit<Rollb
     namespace === undefined || hasOneNamespace ? shortName(key) : `${shortName(key)} -n ${namespace}`;
   const sample = (entries: readonly { key: string }[]) => ({
     keys: entries.length,
-    examples: entries.slice(0, EXAMPLES_MAX).map(fullName),
+    examples: entries.slice(0, listsAll ? undefined : EXAMPLES_MAX).map(fullName),
   });
   const { create = [], revert = [], delete: deleted = [] } = Object.groupBy(changes, ({ action }) => action);
   return {
@@ -27,7 +30,7 @@ export function summarizeRollback({ request, result }: RollbackPlan): Omit<Rollb
     revision: result.revision,
     equal: result.present,
     changes: [deleted, revert, create]
-      .flatMap((ofAction) => ofAction.slice(0, CHANGES_MAX))
+      .flatMap((ofAction) => ofAction.slice(0, listsAll ? undefined : CHANGES_MAX))
       .map((one) => ({
         key: one.key,
         name: fullName(one),

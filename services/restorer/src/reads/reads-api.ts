@@ -1,4 +1,4 @@
-import { listDeleted } from '@etcd-ops/actions/deleted';
+import { compareDeletions, listDeleted } from '@etcd-ops/actions/deleted';
 import {
   apiEndpoint,
   deletedAnswerSchema,
@@ -22,7 +22,7 @@ import {
 import { runAsPodJob } from '@etcd-ops/core';
 import { z } from 'zod';
 import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
-import { openRepository, type ReadContext } from './read-context.ts';
+import { openRepository, requestedBackups, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
 import type { ReadName, ReadSessions } from './read-sessions.ts';
 import { answerRollback, answerUndelete, type WritingContext } from './answer-undo.ts';
@@ -153,7 +153,10 @@ async function* readDeleted(request: DeletedRequest, context: ReadContext): Asyn
       signal,
       onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
     });
-  const { deletions, gaps, ...list } = await runAsPodJob(read, { signal });
+  const { deletions, gaps, ...list } = await compareDeletions(await runAsPodJob(read, { signal }), request, {
+    signal,
+    backups: (opened) => requestedBackups(request, context, opened.use(new DisposableStack())),
+  });
   yield { facts: { list } };
   for (const entry of deletions) yield { list: 'deletions', entry };
   for (const entry of gaps) yield { list: 'gaps', entry };

@@ -15,6 +15,12 @@ export const deletedQuerySchema = z.object({
     .literal('show')
     .exactOptional()
     .describe('Also list expired leases, events, and objects that controllers replace'),
+  keysOf: z
+    .string()
+    .min(1)
+    .max(64)
+    .exactOptional()
+    .describe('Only the deletion or group with this id, with all its keys in `examples`'),
   limit: z.coerce.number().int().min(1).max(1_000).exactOptional().describe('Default: 50'),
   timeline: z.coerce.number().int().min(1).exactOptional(),
 });
@@ -46,7 +52,7 @@ export const deletedSchema = z.object({
           .describe('For Kubernetes objects, the key prefix of their API server'),
         keys: z.int(),
         lasting: z.int().describe('The number of deleted keys that no controller replaces'),
-        back: z.int().describe('How many of the `lasting` keys exist again in the newest backup'),
+        back: z.int().describe('How many of the `lasting` keys exist again in the newest backup, with any value'),
         state: z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']),
         examples: z.array(z.string()),
         revision: revisionSchema.describe('The last revision before the deletion'),
@@ -59,6 +65,7 @@ export const deletedSchema = z.object({
             'If the deletion raised an alarm, the state before the deletion is protected from cleanup (pinned) until this time',
           ),
         accident: listedAccidentSchema
+          .omit({ comparison: true })
           .exactOptional()
           .describe('The group of related deletions, if others came just before or after this one'),
       }),

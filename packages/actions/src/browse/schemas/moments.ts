@@ -21,6 +21,10 @@ export const momentSchema = z.object({
   timeline: z.int().min(0),
   revision: revisionSchema,
   time: timeSchema.exactOptional(),
+  isTimeAmbiguous: z
+    .boolean()
+    .exactOptional()
+    .describe('Set if `time` selects another revision, which has the same time'),
   ...warningsShape,
 });
 export type Moment = z.infer<typeof momentSchema>;

@@ -79,6 +79,7 @@ export const timelineSchema = z.object({
       name: z.string().exactOptional(),
       full: z.string().exactOptional().describe('The key of the full snapshot from which the pinned state is restored'),
       reason: z.string(),
+      endsAlarm: z.string().exactOptional().describe('The id of a deletion whose keys exist again, with any values'),
       alarm: z
         .object({ deletion: z.string(), time: timeSchema, isUndone: z.boolean().exactOptional() })
         .exactOptional()
@@ -122,6 +123,7 @@ export const activitySchema = z.object({
     .array(
       z.object({
         time: timeSchema.describe('The time by which the first key was deleted'),
+        deletion: z.string().exactOptional().describe('The id in the list of deletions'),
         seconds: z.number(),
         deletes: z.int(),
         under: z.string().describe('The common prefix of the deleted keys; empty if there is none'),

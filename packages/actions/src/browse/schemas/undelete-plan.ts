@@ -1,4 +1,4 @@
-import { undeleteOptionsShape, deletionsShape, undoSelectionShape } from '@etcd-ops/bus';
+import { undeleteOptionsShape, deletionsShape, undoSelectionShape, valueComparisonSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 
@@ -29,6 +29,7 @@ export const planRequestSchema = z.strictObject({
   select: requestSelectionSchema,
   now: momentIdSchema.exactOptional().describe('The point in time to compare with; if absent, the running cluster'),
   registryPrefix: registryPrefix.describe('Default: as found in the data'),
+  listsAll: z.boolean().exactOptional().describe('Lists every key in the plan, instead of the first few of each group'),
   ...undeleteOptionsShape,
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
@@ -42,6 +43,7 @@ export const undeleteSummarySchema = z.object({
   overwritten: z.int().describe('The number of keys that changed after the chosen point in time and are overwritten'),
   changed: z.int().describe('The number of keys that changed after the chosen point in time and are not overwritten'),
   equal: z.int(),
+  comparison: valueComparisonSchema.exactOptional().describe('Whether the selected keys have their old values'),
   groups: z
     .array(
       z.object({
@@ -78,11 +80,11 @@ export const undeleteSummarySchema = z.object({
   holders: z
     .array(z.object({ name: z.string(), finalizers: z.array(z.string()) }))
     .exactOptional()
-    .describe('The first few objects that block the deletion of these namespaces'),
+    .describe('The objects that block the deletion of these namespaces'),
   missingReferences: z
     .array(z.string())
     .exactOptional()
-    .describe('The first few objects that the restored objects need, but that will not exist'),
+    .describe('The objects that the restored objects need, but that will not exist'),
   guessedTtl: z
     .object({ keys: z.int(), seconds: z.int() })
     .exactOptional()

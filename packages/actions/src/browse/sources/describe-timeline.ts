@@ -78,13 +78,14 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
         ? []
         : [{ timeline, revision: record.startedAtRevision, cause: record.cause, ...isoTime(fulls[0]?.createdAtMs) }],
     ),
-    // A pin with `deletion` was created by a deletion alarm. Another pin's `undone` shows that the deletion has been undone.
-    pins: pins.map(({ id, name, timeline, revision, full, reason, deletion, createdAt }) => ({
+    // A pin with `deletion` was created by a deletion alarm. Another pin's `undone` shows that the keys exist again.
+    pins: pins.map(({ id, name, timeline, revision, full, reason, deletion, undone: ended, createdAt }) => ({
       ...pointAt(timeline, revision),
       id,
       ...(name !== undefined && { name }),
       full,
       reason,
+      ...(ended !== undefined && { endsAlarm: ended }),
       ...(deletion === undefined
         ? {}
         : {

@@ -70,6 +70,7 @@ export async function largeDeletions(
       const endedMs = (await readObservedMs(timeline, deletion.lastRevision, reading)) ?? beganMs;
       return {
         time: new Date(beganMs).toISOString(),
+        deletion: deletion.id,
         seconds: Math.max(0, endedMs - beganMs) / 1_000,
         deletes: deletion.removals.length,
         ...describeBurst(deletion),

@@ -7,6 +7,7 @@ import {
   readProofs,
   sendWarnings,
   requirePin,
+  resolveTime,
   type HistoryEntry,
   type Identities,
   type Inventory,
@@ -124,7 +125,7 @@ export class RepositorySource implements ClusterSource {
     // The console often asks for a revision that it has already shown, so the cached listing is tried first.
     if (flush === undefined || to.kind === 'revision') {
       try {
-        return await this.#withInventory(READ_AGES, (inventory) => this.#findIn(inventory, to));
+        return await this.#withInventory(READ_AGES, (inventory) => this.#findToShow(inventory, to));
       } catch (error) {
         if (flush === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
       }
@@ -132,8 +133,19 @@ export class RepositorySource implements ClusterSource {
     // The point in time may still be in the backlog. Flush it, and then list the deltas and pins again (an age of 0).
     const unstored = await flush({ upTo: to, timeoutMs: READ_FLUSH_MS });
     return await this.#withInventory({ ...READ_AGES, delta: 0, pin: 0 }, (inventory) =>
-      this.#findIn(inventory, to, unstored),
+      this.#findToShow(inventory, to, unstored),
     );
+  }
+
+  /** Finds a point in time, and checks whether its time selects it again. Revisions that were captured together share one time. */
+  async #findToShow(inventory: Inventory, to: WantedMoment, unstored?: UnstoredChanges): Promise<Moment> {
+    const { store, identities } = this.#options;
+    const moment = await this.#findIn(inventory, to, unstored);
+    if (to.kind === 'time' || moment.time === undefined) return moment;
+    const selected = await resolveTime(store, inventory, Date.parse(moment.time), { identities }).catch(
+      (error: unknown) => (isEtcdOpsError(error, 'TIME_NOT_RESTORABLE') ? undefined : Promise.reject(error as Error)),
+    );
+    return selected !== undefined && momentId(selected) === moment.id ? moment : { ...moment, isTimeAmbiguous: true };
   }
 
   async #findIn(inventory: Inventory, to: WantedMoment, unstored?: UnstoredChanges): Promise<Moment> {

@@ -8,7 +8,7 @@ import { parseMomentId } from '../sources/cluster-source.ts';
  * options have the same names in both requests.
  */
 export function undeleteRequestAt(momentRef: MomentRef, body: PlanRequest & { plan?: string }): UndeleteRequest {
-  const { select, now: _now, plan: _plan, ...options } = body;
+  const { select, now: _now, plan: _plan, listsAll: _listsAll, ...options } = body;
   const { key, keys = key === undefined ? undefined : [key], kinds, kind = kinds, namespace, ...selection } = select;
   const { revision, timeline } = parseMomentId(momentRef.moment);
   return requestFields({

@@ -1,5 +1,6 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
-import type { UndeleteSummary } from '../schemas/undelete-plan.ts';
+import type { PlanRequest, UndeleteSummary } from '../schemas/undelete-plan.ts';
+import { compareValues } from '../../undelete/compare-values.ts';
 import { summarizeNeeds } from '../../undelete/summarize-needs.ts';
 import { keyNamer, type UndeleteResult } from '../../undelete/undelete-result.ts';
 import { summarizeVolumes } from './summarize-volumes.ts';
@@ -11,11 +12,14 @@ const DIFFERENT_MAX = 100;
  * Condenses an undelete plan into the counts and example keys that the console shows. In the plan, `returns` lists the keys to write, and
  * `leftOut` lists the keys that are skipped. `present` counts the keys that are still in etcd, unchanged.
  */
-export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
+export function summarizePlan(
+  result: UndeleteResult,
+  { listsAll = false }: Pick<PlanRequest, 'listsAll'> = {},
+): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, otherCluster, notFound } = result;
   const nameOf = keyNamer(result);
   const examplesOf = (entries: readonly { key: string }[]): string[] =>
-    entries.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key));
+    entries.slice(0, listsAll ? undefined : EXAMPLES_MAX).map(({ key }) => nameOf(key));
   const counts = (steps: typeof returns): { returns: number; overwritten: number } => {
     const created = steps.filter(({ action }) => action === 'create').length;
     return { returns: created, overwritten: steps.length - created };
@@ -25,7 +29,10 @@ export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'co
     kind === undefined ? folderOf(key) : nameOf(key).split('/')[0]!,
   );
   const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
-  const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(0, DIFFERENT_MAX);
+  const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(
+    0,
+    listsAll ? undefined : DIFFERENT_MAX,
+  );
   const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
   return {
     ...counts(returns),
@@ -33,6 +40,7 @@ export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'co
     ...summarizeVolumes(result, nameOf),
     changed: changed.length,
     equal: present,
+    comparison: compareValues(result),
     groups: [...groups].map(([name, steps]) => ({ name, ...counts(steps), examples: examplesOf(steps) })),
     leftOut: [...Map.groupBy(leftOut, ({ reason }) => reason)].map(([reason, keys]) => ({
       reason,

@@ -20,13 +20,30 @@ export const deletedRequestSchema = z.strictObject({
   routine: z.boolean().exactOptional(),
   /** Maximum number of deletions to list. The default is 50, and 0 means all. */
   limit: countSchema.exactOptional(),
+  /** Maximum number of listed deletions whose keys are compared with their old values. The default is 10. */
+  compare: countSchema.exactOptional(),
   timeline: timelineSchema.exactOptional(),
   destination: nameSchema.exactOptional(),
 });
 export type DeletedRequest = z.infer<typeof deletedRequestSchema>;
 
-/** The state of a deletion: still in progress, complete, or undone because some (`partly-back`) or all (`back`) of its keys exist again. */
+/** The state of a deletion: in progress, complete, or some (`partly-back`) or all (`back`) of its keys exist again, with any value. */
 const stateSchema = z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']);
+
+/** The result of comparing keys with their values at an earlier revision. */
+export const valueComparisonSchema = z.object({
+  outcome: z
+    .enum(['restored', 'missing', 'different', 'unknown'])
+    .describe('restored only if an undelete has nothing left to write or overwrite'),
+  missing: countSchema.describe('number of keys that do not exist'),
+  different: countSchema.describe('number of keys that exist with other values'),
+  error: z.string().describe('the error code, if the backups could not be compared').exactOptional(),
+});
+export type ValueComparison = z.infer<typeof valueComparisonSchema>;
+
+const comparisonField = valueComparisonSchema
+  .describe('how the newest backup differs from the state before the deletion; absent if it was not compared')
+  .exactOptional();
 
 /** The counts of an accident cover all its deletions, including those that are not listed. */
 export const listedAccidentSchema = z.object({
@@ -38,6 +55,7 @@ export const listedAccidentSchema = z.object({
   lasting: countSchema,
   back: countSchema,
   state: stateSchema,
+  comparison: comparisonField,
 });
 
 /**
@@ -62,6 +80,7 @@ export const listedDeletionSchema = z.object({
   lasting: countSchema.describe('number of deleted keys that no controller recreates'),
   back: countSchema.describe('number of lasting keys that exist again in the newest backup, with any value'),
   state: stateSchema.describe('unknown if the backups have a gap after the deletion'),
+  comparison: comparisonField,
   examples: z.array(keyTextSchema).describe('the first deleted keys'),
   revision: revisionSchema.describe('the last revision before the deletion'),
   lastRevision: revisionSchema,

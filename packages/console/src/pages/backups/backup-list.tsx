@@ -3,7 +3,7 @@ import { formatBytes, PROOF_WORDS } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
 import { hrefOf } from '../base/route.ts';
-import { typedTime } from '../base/times.ts';
+import { exactTime, typedTime } from '../base/times.ts';
 import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon } from '../parts/icon.tsx';
 import { TableHead } from '../parts/table-head.tsx';
@@ -74,7 +74,7 @@ function Row({
   return (
     <tr>
       <th scope="row" title={key}>
-        {time === undefined ? '–' : typedTime(Date.parse(time))}
+        {time === undefined ? '–' : exactTime(Date.parse(time))}
       </th>
       <td>
         {texts.state(revision.toLocaleString(language), forks.length > 0 ? timeline : undefined)}

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseMoment } from './moment-words.ts';
+import { exactTime, momentTime } from './times.ts';
 
 const now = new Date(2026, 11, 20, 3, 12, 40).getTime();
 const context = { nowMs: now, language: 'en', revision: 48_210_400 } as const;
@@ -28,7 +29,7 @@ test.each([
   ['删除前/config/', { kind: 'beforeDelete', prefix: '/config/' }],
 ])('reads %s', (typed, meant) => expect(parseMoment(typed, context)).toEqual({ words: meant }));
 
-test.each(['', 'yesterday evening', '2026-12-32 02:58', '2026-02-30', '25:00', '02:60', 'before delete'])(
+test.each(['', 'yesterday evening', '2026-12-32 02:58', '2026-02-30', '25:00', '02:60', '0', 'before delete'])(
   'does not guess what %j means',
   (typed) => expect(parseMoment(typed, context).words).toBeUndefined(),
 );
@@ -36,3 +37,12 @@ test.each(['', 'yesterday evening', '2026-12-32 02:58', '2026-02-30', '25:00', '
 test('says in the language of the page why a time is ambiguous', () => {
   expect(parseMoment('14:00 CST', { ...context, language: 'zh' }).cause).toContain('CST 有歧义');
 });
+
+test.each([now - 875, now - 3 * 86_400_000 - 1, now - 400 * 86_400_000 + 40])(
+  'reads the shown time of %i exactly',
+  (timeMs) => {
+    for (const shown of [momentTime(timeMs, now), exactTime(timeMs)]) {
+      expect(parseMoment(shown, context)).toEqual({ words: { kind: 'time', timeMs } });
+    }
+  },
+);

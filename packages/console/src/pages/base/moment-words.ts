@@ -15,6 +15,11 @@ export interface TypedMoment {
   cause?: string;
 }
 
+const NO_REVISION_0 = {
+  en: 'There is no revision 0. Enter a revision from 1 on, or a time such as 14:03.',
+  zh: '不存在 revision 0。请输入不小于 1 的 revision，或 14:03 这样的时间。',
+};
+
 interface Context {
   nowMs: number;
   language: Language;
@@ -33,6 +38,7 @@ export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Co
     // A large number may be a revision or a Unix time. The newest revision is unknown here, so numbers up to twice the known revision are
     // treated as revisions.
     const word = withNewestRevision(parseMomentWord(typed, { nowMs }), 2 * revision);
+    if (word.kind === 'revision' && word.revision === 0) return { cause: NO_REVISION_0[language] };
     if (word.kind === 'revision' || word.kind === 'snapshot') return { words: word };
     // `live` is not a point in the backups, and `latest` becomes the current time.
     if (word.kind === 'live') return {};

@@ -2,6 +2,7 @@ import type { Cluster, Moment, Opening, Timeline } from '@etcd-ops/http-api';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState } from 'react';
 import { ask, clusterPath, momentPath } from './api.ts';
+import { askedTime } from './asked-times.ts';
 import { useRepeated, type Repeated } from './use-repeated.ts';
 
 const TIMELINE_POLL_MS = 15_000;
@@ -36,7 +37,12 @@ export function useMoment(cluster: string, at: string | undefined): UseQueryResu
   const [revision, timeline] = (at ?? '').split('@');
   return useQuery({
     queryKey: ['moment', cluster, at],
-    queryFn: async () => await ask<Moment>(clusterPath(cluster, 'moments'), { revision, timeline }),
+    queryFn: async () => {
+      const [path, time] = [clusterPath(cluster, 'moments'), askedTime(cluster, at!)];
+      const byTime = time === undefined ? undefined : await ask<Moment>(path, { time });
+      // Later backups may have changed what the time selects.
+      return byTime !== undefined && byTime.id === at ? byTime : await ask<Moment>(path, { revision, timeline });
+    },
     enabled: at !== undefined,
     staleTime: Infinity,
   });

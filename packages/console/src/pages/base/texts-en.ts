@@ -103,7 +103,12 @@ export const TEXTS_EN = {
   dragHint: 'Drag across the chart to zoom in.',
   undeleteShort: 'Undelete',
   chooseBefore: 'Go back to before the deletion',
-  keysBack: 'Keys are back',
+  largestDeletions: 'Up to five of the largest deletions are numbered.',
+  notShown: (more: number) => `${more.toLocaleString('en')} more not shown.`,
+  showAll: 'Show all',
+  earlierGaps: (gaps: number) => `Show ${count(gaps, 'earlier gap')}`,
+  timeAmbiguous:
+    'This time does not select this revision, because another revision has the same time. Use the revision instead.',
   findingDeletion: 'Looking for the deletion',
   countingChanges: 'Loading writes and deletes…',
   changesUnknown: 'The writes and deletes could not be read.',

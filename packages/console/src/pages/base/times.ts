@@ -69,6 +69,17 @@ export function typedTime(timeMs: number): string {
   return `${day} ${[time.getHours(), time.getMinutes(), time.getSeconds()].map(twoDigits).join(':')}`;
 }
 
+/** Formats a local time as `2026-12-20 02:58:40.125`. Without its milliseconds, the time of a revision would select an earlier one. */
+export function exactTime(timeMs: number): string {
+  return `${typedTime(timeMs)}.${String(new Date(timeMs).getMilliseconds()).padStart(3, '0')}`;
+}
+
+/** Formats the time of a revision like `exactTime`, but without the date if that is today. */
+export function momentTime(timeMs: number, nowMs = Date.now()): string {
+  const isToday = new Date(timeMs).toDateString() === new Date(nowMs).toDateString();
+  return exactTime(timeMs).slice(isToday ? 'yyyy-mm-dd '.length : 0);
+}
+
 /** Formats a duration in one rounded unit, such as `45 s` or `3 hours`. The next unit begins at one and a half of it. */
 export function age(ms: number, texts: Texts): string {
   if (ms < 90 * SECOND_MS) return texts.seconds(Math.max(0, Math.round(ms / SECOND_MS)));

@@ -11,6 +11,7 @@ import { isDown } from '../fleet/state-words.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { readable } from '../keys/readable.ts';
 import { ErrorBoundary } from '../parts/error-boundary.tsx';
+import { AlarmStrip } from '../deleted/alarm-strip.tsx';
 import { Failure } from '../parts/failure.tsx';
 import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
@@ -85,6 +86,7 @@ export function ClusterPage(props: {
       {isAnswered && timelineQuery.error !== null && !(isStoreProblemListed && isStoreDown) && (
         <Failure error={timelineQuery.error} onRetry={() => void timelineQuery.refetch()} />
       )}
+      {isAnswered && timeline !== undefined && <AlarmStrip cluster={cluster} timeline={timeline} onlyEnded />}
       {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
       {isAnswered && timeline !== undefined && !(isTimelineUnreadable && timeline.newest === undefined) && (
         <ErrorBoundary>

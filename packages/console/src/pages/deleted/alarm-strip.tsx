@@ -5,13 +5,15 @@ import { ReleasePin } from '../backups/release-pin.tsx';
 import { ask, momentPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { hrefOf } from '../base/route.ts';
-import { shortTime } from '../base/times.ts';
+import { DAY_MS, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useLive } from '../live/use-live.ts';
 import { namesOfVolumes, useVolumeTexts } from '../undelete/volume-texts.ts';
 import { useDeletedTexts } from './deleted-texts.ts';
+import { StandingReason } from './standing-reason.tsx';
 import { useAlarmDeletions } from './use-alarm-pins.ts';
 import { undoHref, accidentOrDeletion, wordsOf, type Deletion } from './use-deleted.ts';
+import { useStandings } from './use-standings.ts';
 
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
@@ -22,20 +24,25 @@ const MINUTE_MS = 60_000;
 const VOLUME_CHECK_MS = 60 * MINUTE_MS;
 
 /**
- * A banner for deletions that raised an alarm and have not been undone. An alarm can have a pin on the state before the deletion. Removing
- * that pin removes the alarm from the banner. Related deletions are grouped on one line as an accident.
+ * A banner for deletions that raised an alarm and are not restored. An alarm ends when the keys exist again, so for a day the banner also
+ * shows an ended alarm whose old values are not back. Removing an alarm's pin removes it from the banner. Related deletions are grouped on
+ * one line as an accident.
+ * @param onlyEnded Set on a page that lists the open alarms as problems.
  */
-export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
+export function AlarmStrip(props: { cluster: string; timeline: Timeline; onlyEnded?: boolean }): ReactNode {
+  const { cluster, timeline, onlyEnded = false } = props;
   const texts = useDeletedTexts();
   const common = useTexts();
   const { language } = usePreferences();
+  // `isUndone` says only that the alarm has ended.
+  const isShown = ({ isUndone = false, time }: NonNullable<Timeline['pins'][number]['alarm']>): boolean =>
+    isUndone ? Date.parse(timeline.asOf) - Date.parse(time) < DAY_MS : !onlyEnded;
   const alarms = timeline.pins.flatMap(({ alarm, timeline: pinTimeline, ...pin }) =>
-    alarm === undefined || alarm.isUndone === true
+    alarm === undefined || !isShown(alarm)
       ? []
       : [{ ...alarm, pin, isEarlier: pinTimeline !== timeline.newest?.timeline }],
   );
   const { data, error } = useAlarmDeletions(cluster, timeline);
-  if (alarms.length === 0 || (data === undefined && error === null)) return null;
   // This list has the same indexes as `alarms`. The map below then keeps each accident once.
   const deletionOfAlarm = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
   const accidents = new Map(
@@ -43,14 +50,19 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
       .filter((one) => one !== undefined)
       .map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
   );
-  // The state `back` means that the keys exist again.
-  const notUndone = [...accidents.values()].filter(({ state }) => state !== 'back');
+  const standingOf = useStandings(cluster, timeline, [...accidents.values()]);
+  if (alarms.length === 0 || (data === undefined && error === null)) return null;
+  // Keys that all exist again are shown only once they are compared, so that a restored deletion does not flash up.
+  const notUndone = [...accidents.values()].filter(
+    (one) => standingOf(one).answer !== 'yes' && !(one.state === 'back' && standingOf(one).isComparing),
+  );
   // Warn about an alarm whose deletion is missing from the list of deletions. Skip alarms from before a restore, because the restore may
   // have removed that deletion from the history.
   const unmatchedAlarmIndex = alarms.findIndex(
-    ({ isEarlier }, index) => !isEarlier && deletionOfAlarm[index] === undefined,
+    ({ isEarlier, isUndone }, index) => !isEarlier && isUndone !== true && deletionOfAlarm[index] === undefined,
   );
   if (notUndone.length === 0 && unmatchedAlarmIndex < 0) return null;
+  const haveEnded = unmatchedAlarmIndex < 0 && notUndone.every(({ state }) => state === 'back');
   const acknowledgeButton = (index: number, subject: string): ReactNode => {
     const { pin } = alarms[index]!;
     return (
@@ -65,7 +77,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
     );
   };
   return (
-    <aside className="alarm-strip" aria-label={texts.alarm}>
+    <aside className={haveEnded ? 'alarm-strip ended' : 'alarm-strip'} aria-label={texts.alarm}>
       {notUndone
         .toSorted((left, right) => right.revision - left.revision)
         .slice(0, SHOWN_MAX)
@@ -77,6 +89,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
                 shortTime(Date.parse(accident.time ?? accident.before ?? data!.since), language),
               )}
             </strong>
+            <StandingReason standing={standingOf(accident)} />
             <AlarmVolumes cluster={cluster} deletion={accident} present={data!.timeline} />
             <a
               href={undoHref(cluster, data!.timeline, accident)}
@@ -92,6 +105,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
         ))}
       <div>
         {notUndone.length === 0 && <strong>{texts.alarmUnread}</strong>}
+        {notUndone.length > SHOWN_MAX && <span>{common.notShown(notUndone.length - SHOWN_MAX)}</span>}
         <a href={hrefOf({ page: 'deleted', cluster })}>{texts.seeAll}</a>
         {notUndone.length === 0 &&
           acknowledgeButton(

@@ -1,4 +1,5 @@
 import type { Timeline } from '@etcd-ops/http-api';
+import { needsComparison } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { ClusterRoute } from '../base/route.ts';
@@ -7,13 +8,19 @@ import { readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
+import { ShowAll } from '../parts/show-all.tsx';
 import { TimeText } from '../parts/time-text.tsx';
 import { useDeletedTexts } from './deleted-texts.ts';
+import { StandingReason } from './standing-reason.tsx';
 import { undoHref, useDeleted, accidentOrDeletion, wordsOf, type Deletion } from './use-deleted.ts';
+import { useStandings, type Standing } from './use-standings.ts';
 
 const WEEK_MS = 7 * 86_400_000;
 const LIMIT_FIRST = 50;
 const LIMIT_MAX = 1_000;
+/** The values of this many deletions are compared without a click. Each comparison opens a past state. */
+const COMPARED_FIRST = 10;
+const SEARCH_MARGIN_MS = 60_000;
 
 type Span = 'day' | 'week' | 'all';
 
@@ -33,6 +40,13 @@ export function DeletedPage({ route: { cluster }, timeline }: { route: ClusterRo
     ...(withRoutine ? { routine: 'show' } : {}),
   });
   const count = (value: number): string => value.toLocaleString(language);
+  const rows = withAccidents(data?.deletions ?? []);
+  const [clicked, setClicked] = useState<readonly string[]>([]);
+  const comparable = rows.filter((one) => one.isRestorable && needsComparison(one));
+  const standingOf = useStandings(cluster, timeline, [
+    ...comparable.filter(({ isRoutine }) => isRoutine !== true).slice(0, COMPARED_FIRST),
+    ...comparable.filter(({ id }) => clicked.includes(id)),
+  ]);
   const olderCount = data === undefined ? 0 : data.total - data.deletions.length;
   return (
     <main className="page deleted-page" aria-busy={isPlaceholderData}>
@@ -74,8 +88,16 @@ export function DeletedPage({ route: { cluster }, timeline }: { route: ClusterRo
                 </tr>
               </thead>
               <tbody>
-                {withAccidents(data.deletions).map((one) => (
-                  <DeletionRow key={one.id} deletion={one} href={undoHref(cluster, data.timeline, one)} />
+                {rows.map((one) => (
+                  <DeletionRow
+                    key={one.id}
+                    cluster={cluster}
+                    timeline={timeline}
+                    deletion={one}
+                    standing={standingOf(one)}
+                    href={undoHref(cluster, data.timeline, one)}
+                    onCompare={() => setClicked([...clicked, one.id])}
+                  />
                 ))}
               </tbody>
             </table>
@@ -106,11 +128,22 @@ function withAccidents(deletions: readonly Deletion[]): Deletion[] {
   });
 }
 
-/** One deletion, with a link that undoes it. The state `back` means that its keys exist again. */
-function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): ReactNode {
+interface RowProps {
+  cluster: string;
+  timeline: Timeline;
+  deletion: Deletion;
+  standing: Standing;
+  href: string;
+  onCompare: () => void;
+}
+
+/** One deletion, with a link that undoes it unless its old values are back. */
+function DeletionRow({ cluster, timeline, deletion, standing, href, onCompare }: RowProps): ReactNode {
   const texts = useDeletedTexts();
   const { language } = usePreferences();
-  const { id, time, before, keys, lasting, back, state, examples, revision, pinnedUntil } = deletion;
+  const { id, time, before, keys, revision, pinnedUntil } = deletion;
+  const isRestored = standing.answer === 'yes';
+  const isUncompared = deletion.isRestorable && needsComparison(deletion) && standing.compareAgain === undefined;
   const what = wordsOf(deletion, language);
   const when = time ?? before;
   const count = (value: number): string => value.toLocaleString(language);
@@ -126,28 +159,31 @@ function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): 
         <details>
           <summary>
             {what}
-            {pinnedUntil !== undefined && <span className={state === 'back' ? 'tag' : 'tag alarm'}>{texts.alarm}</span>}
+            {pinnedUntil !== undefined && <span className={isRestored ? 'tag' : 'tag alarm'}>{texts.alarm}</span>}
             {deletion.isRoutine === true && <span className="tag">{texts.isRoutine}</span>}
           </summary>
-          <ul>
-            {examples.map((key) => (
-              <li key={key}>{readableKey(key)}</li>
-            ))}
-            {keys > examples.length && <li>+ {count(keys - examples.length)}</li>}
-          </ul>
+          <DeletedKeys cluster={cluster} timeline={timeline} deletion={deletion} />
           <p className="soft small">
             <code>{id}</code> {pinnedUntil !== undefined && texts.pinned(shortTime(Date.parse(pinnedUntil), language))}
           </p>
         </details>
+        {standing.error !== undefined && !standing.isComparing && (
+          <Failure error={standing.error} onRetry={standing.compareAgain!} />
+        )}
       </td>
       <td className="number" data-label={texts.keys}>
         {count(keys)}
       </td>
-      <td data-label={texts.back}>
-        {state === 'partly-back' ? texts.partly(count(back), count(lasting)) : texts.states[state]}
+      <td className="standing" data-label={texts.back}>
+        {texts.answers[standing.answer]} <StandingReason standing={standing} />
+        {isUncompared && (
+          <button type="button" className="button" onClick={onCompare}>
+            {texts.compare}
+          </button>
+        )}
       </td>
       <td>
-        {state === 'back' ? null : deletion.isRestorable ? (
+        {isRestored ? null : deletion.isRestorable ? (
           <a className="button" href={href} aria-label={texts.undoWhat(what)}>
             {texts.undo}
           </a>
@@ -156,5 +192,28 @@ function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): 
         )}
       </td>
     </tr>
+  );
+}
+
+/** Lists the first keys of a deletion, and all of them on request. */
+function DeletedKeys({ cluster, timeline, deletion }: Pick<RowProps, 'cluster' | 'timeline' | 'deletion'>): ReactNode {
+  const { id, keys, examples, time, before, isRoutine } = deletion;
+  const texts = useTexts();
+  const [showsAll, setShowsAll] = useState(false);
+  const since = new Date(Date.parse(time ?? before ?? '') - SEARCH_MARGIN_MS || 0).toISOString();
+  const query = { keysOf: id, since, ...(isRoutine === true && { routine: 'show' as const }) };
+  const { data, error, refetch } = useDeleted(cluster, timeline, showsAll ? query : undefined);
+  const shown = data?.deletions.toReversed().flatMap((part) => part.examples) ?? examples;
+  return (
+    <>
+      <ul>
+        {shown.map((key, index) => (
+          <li key={index}>{readableKey(key)}</li>
+        ))}
+      </ul>
+      {!showsAll && <ShowAll more={keys - shown.length} onShow={() => setShowsAll(true)} />}
+      {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
+      {showsAll && data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
+    </>
   );
 }

@@ -3,11 +3,12 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { readable } from '../keys/readable.ts';
+import { useDeletedTexts } from './deleted-texts.ts';
 import { useDeleted, wordsOf } from './use-deleted.ts';
 
 const MINUTE_MS = 60_000;
 
-export type PinLabel = (pin: Pick<Timeline['pins'][number], 'name' | 'reason' | 'alarm'>) => string;
+export type PinLabel = (pin: Pick<Timeline['pins'][number], 'name' | 'reason' | 'alarm' | 'endsAlarm'>) => string;
 
 /** Fetches the deletions since the oldest deletion alarm whose revision is still pinned. If no alarm has a pin, it sends no request. */
 export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQueryResult<Deleted> {
@@ -24,9 +25,11 @@ export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQuery
  */
 export function usePinLabel(cluster: string, timeline: Timeline): PinLabel {
   const texts = useTexts();
+  const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
   const { data } = useAlarmDeletions(cluster, timeline);
-  return ({ reason, name = reason, alarm }) => {
+  return ({ reason, name = reason, alarm, endsAlarm }) => {
+    if (endsAlarm !== undefined) return deletedTexts.alarmEnded(endsAlarm);
     if (alarm === undefined) return readable(name === reason ? name : `${name} (${reason})`);
     const deletion = data?.deletions.find(({ id }) => id === alarm.deletion);
     return deletion === undefined

@@ -5,6 +5,7 @@ import { ask, clusterPath } from '../base/api.ts';
 import { hrefOf } from '../base/route.ts';
 import { readableKey } from '../keys/readable.ts';
 import type { Burst } from '../timeline/use-activity.ts';
+import type { ComparedDeletion } from './use-standings.ts';
 
 const DEFAULT_REGISTRY = '/registry';
 
@@ -58,13 +59,20 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
 /** How long before a burst to search for its deletion. A deletion is dated by its first key, which may be shortly before the burst. */
 const SEARCH_MARGIN_MS = 60_000;
 
-/** Returns a function that checks whether the keys of a burst exist again. */
-export function useIsBack(cluster: string, timeline: Timeline, bursts: readonly Burst[]): (burst: Burst) => boolean {
+/** Returns a function that finds the deletion of a burst. It returns undefined while that is not possible. */
+export function useBurstDeletions(
+  cluster: string,
+  timeline: Timeline,
+  bursts: readonly Burst[],
+): (burst: Burst) => ComparedDeletion | undefined {
   const sinceMs = Math.min(...bursts.map(({ time }) => Date.parse(time))) - SEARCH_MARGIN_MS;
   const query = bursts.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };
-  const { data } = useDeleted(cluster, timeline, query);
-  // A burst and a deletion are the same if they follow the same revision. The state `back` means that the keys exist again.
-  return ({ before }) =>
-    data?.timeline === before.timeline &&
-    data.deletions.some(({ revision, state }) => revision === before.revision && state === 'back');
+  const { data, isPlaceholderData } = useDeleted(cluster, timeline, query);
+  return ({ deletion: id, before }) => {
+    if (data === undefined || id === undefined) return undefined;
+    const listed = data.deletions.find((one) => one.id === id);
+    if (listed !== undefined || (isPlaceholderData && before.timeline === data.timeline)) return listed;
+    // The list leaves out a deletion that a restore to an earlier time has skipped, so only a comparison shows what became of its keys.
+    return { id, revision: before.revision, timeline: before.timeline, state: 'unknown', back: 0, lasting: 0 };
+  };
 }

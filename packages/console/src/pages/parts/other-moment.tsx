@@ -4,7 +4,7 @@ import { ApiProblem } from '../base/api.ts';
 import { parseMoment, type MomentWords } from '../base/moment-words.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { Texts } from '../base/texts-en.ts';
-import { typedTime, zonedTime } from '../base/times.ts';
+import { exactTime, zonedTime } from '../base/times.ts';
 import { Form } from './form.tsx';
 import { Prose } from './prose.tsx';
 import type { FoundMoment } from './use-found-moment.ts';
@@ -60,7 +60,8 @@ export function queryOf(words: MomentWords): FindMomentQuery {
 /** Formats a point in time as the user would type it. Returns an empty string if none is chosen. */
 export function typedMoment(moment: Moment | undefined): string {
   if (moment === undefined) return '';
-  return moment.time === undefined ? String(moment.revision) : typedTime(Date.parse(moment.time));
+  if (moment.isTimeAmbiguous === true) return moment.id;
+  return moment.time === undefined ? String(moment.revision) : exactTime(Date.parse(moment.time));
 }
 
 /** Returns the reason why a point in time was not found. */

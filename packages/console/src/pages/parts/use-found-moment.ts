@@ -2,6 +2,7 @@ import type { FindMomentQuery, Moment } from '@etcd-ops/http-api';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
+import { keepAskedTime } from '../base/asked-times.ts';
 import { useIsMounted } from '../base/use-is-mounted.ts';
 
 export interface FoundMoment {
@@ -27,7 +28,8 @@ export function useFoundMoment(cluster: string, onFound: (moment: Moment) => voi
   const { mutate, reset, error, variables } = useMutation({
     mutationFn: async ({ query }: { query: FindMomentQuery; number: number }) =>
       await ask<Moment>(clusterPath(cluster, 'moments'), query),
-    onSuccess: (moment, { number }) => {
+    onSuccess: (moment, { query, number }) => {
+      keepAskedTime(cluster, moment, query.time);
       queries.setQueryData(['moment', cluster, moment.id], moment);
       if (!isMounted.current || number < sequence.current.used) return;
       sequence.current.used = number;

@@ -3,7 +3,7 @@ import { useIsFetching } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { go, isPlanPage, type Route } from '../base/route.ts';
-import { age, shortTime } from '../base/times.ts';
+import { age, momentTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { useActivity } from '../timeline/use-activity.ts';
@@ -13,12 +13,18 @@ import { MomentSwitch } from './moment-switch.tsx';
 import { OlderState } from './older-state.tsx';
 import { TimeText } from './time-text.tsx';
 
-/** Returns a function that labels a point in time with its time, or with its revision if the time is unknown. */
-export function useMomentName(): (moment: { revision: number; time?: string | undefined }) => string {
+/** Returns a function that labels a point in time with its time, or with its revision if no time selects it. */
+export function useMomentName(): (moment: {
+  revision: number;
+  time?: string | undefined;
+  isTimeAmbiguous?: boolean;
+}) => string {
   const { language } = usePreferences();
   const texts = useTexts();
-  return ({ revision, time }) =>
-    time === undefined ? texts.revision(revision.toLocaleString(language)) : shortTime(Date.parse(time), language);
+  return ({ revision, time, isTimeAmbiguous = false }) =>
+    time === undefined || isTimeAmbiguous
+      ? texts.revision(revision.toLocaleString(language))
+      : momentTime(Date.parse(time));
 }
 
 /** Returns the route of the same page for the current state. The keys page then shows the running cluster, without a comparison. */
@@ -62,7 +68,7 @@ export function WhenStrip(props: { route: Route; moment: Moment; timeline: Timel
         )}
         <code>{texts.revision(moment.revision.toLocaleString(language))}</code>
       </p>
-      <OlderState moment={moment} />
+      <OlderState moment={moment} route={{ ...route, cluster: route.cluster! }} />
     </section>
   );
 }

@@ -1,9 +1,7 @@
 import type { Moment } from '@etcd-ops/http-api';
 import { isUnknownState, statesOffered } from '@etcd-ops/texts';
-import { useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { usePreferences } from '../base/preferences.ts';
-import { adjust, hrefOf, type ClusterRoute } from '../base/route.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { OlderState } from '../parts/older-state.tsx';
 import { Question } from './question.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
@@ -18,26 +16,12 @@ export function statesToChoose(moment: Moment | undefined): ReturnType<typeof st
 export function ChooseState({ route, moment }: { route: ClusterRoute; moment: Moment }): ReactNode {
   const { cluster, at } = route;
   const texts = useRestoreTexts();
-  const { language } = usePreferences();
-  const queries = useQueryClient();
-  const choose = (id: string): void => {
-    // Looked up by its revision, the same point in time has no such warning.
-    void queries.resetQueries({ queryKey: ['moment', cluster, id] });
-    adjust({ ...route, at: id });
-  };
   return (
     <main className="page restore">
       <div>
         <h1>{texts.title(cluster)}</h1>
         <Question title={texts.which}>
-          <OlderState moment={moment} />
-          {statesToChoose(moment).map(({ revision, timeline, name }) => (
-            <p key={revision}>
-              <button type="button" className="button" onClick={() => choose(`${revision}@${timeline}`)}>
-                {texts.goOnWith(name[language], revision.toLocaleString(language))}
-              </button>
-            </p>
-          ))}
+          <OlderState moment={moment} route={route} />
           <p className="choice-more">
             <a href={hrefOf({ page: 'timeline', cluster, at })}>{texts.another}</a>
           </p>

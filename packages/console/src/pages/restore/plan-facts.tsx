@@ -13,13 +13,16 @@ export function PlanFacts(props: {
   plan: Omit<RestorePlan, 'command' | 'timeline' | 'time' | 'token'> & { time?: string | undefined };
   /** Returns the description of what is written, given its formatted size. */
   write: (bytes: string) => string;
+  /** Whether the bump depends on when the restore starts, as it does if one restore writes the directories of all members. */
+  isBumpGrowing?: boolean;
 }): ReactNode {
-  const { plan, write } = props;
+  const { plan, write, isBumpGrowing = false } = props;
   const texts = useRestoreTexts();
   const common = useTexts();
   const { language } = usePreferences();
   const nameOf = useMomentName();
   const { revision, deltas, bytesToFetch, databaseBytes, estimatedSeconds, continuesAt, warnings } = plan;
+  const bump = continuesAt === undefined ? undefined : common.revision(continuesAt.toLocaleString(language));
   const rows = [
     [texts.moment, `${nameOf(plan)}${common.comma}${common.revision(revision.toLocaleString(language))}`],
     ...(plan.freshness === undefined
@@ -37,7 +40,7 @@ export function PlanFacts(props: {
       texts.time,
       estimatedSeconds === undefined ? texts.unknownTime : texts.about(age(estimatedSeconds * 1_000, common)),
     ],
-    ...(continuesAt === undefined ? [] : [[texts.continues, common.revision(continuesAt.toLocaleString(language))]]),
+    ...(bump === undefined ? [] : [[texts.continues, isBumpGrowing ? texts.atLeast(bump) : bump]]),
   ];
   return (
     <>

@@ -78,7 +78,7 @@ export function WhichMoment(props: {
           {nameOf(pinsOfMoment[0]!)}
         </Choice>
       ))}
-      {!isNewest && <OlderState moment={moment} />}
+      {!isNewest && <OlderState moment={moment} route={route} />}
       <p className="choice-more">
         <a href={hrefOf({ page: 'timeline', cluster, at })}>{texts.another}</a>
       </p>

@@ -25,7 +25,7 @@ import {
 } from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { Summary } from './summary.tsx';
-import { useRestore } from './use-restore.ts';
+import { useFollowedPlan, useRestore } from './use-restore.ts';
 
 const StoredRestorePage = lazily(async () => (await import('./stored-restore-page.tsx')).StoredRestorePage);
 const RestoreSummary = lazily(async () => (await import('./stored-restore-page.tsx')).RestoreSummary);
@@ -81,12 +81,7 @@ function Wizard({
   const isNewest = at === undefined || ignoredAt === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
   const [isDownload, setIsDownload] = useKept('isDownload', false);
-  /**
-   * The point in time whose download has started. It is stored so that it stays fixed when a newer backup arrives. Otherwise each new
-   * backup would make the server write another snapshot file.
-   */
-  const [downloadingPoint, setDownloadingPoint] = useState<Point>();
-  const pointToDownload = isDownload ? (isNewest ? (downloadingPoint ?? newest) : moment) : undefined;
+  const pointToDownload = isDownload ? (isNewest ? newest : moment) : undefined;
   const { data: settings } = useSettings(cluster);
   const [typedRoot, setRoot] = useKept<string | undefined>('root', undefined);
   const root = typedRoot ?? `${settings?.restoreRoots[0] ?? '/restored'}/${cluster}`;
@@ -110,6 +105,7 @@ function Wizard({
     !isDownload && arePeersValid && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
   const restore = useRestore(cluster, request, isReady && wanted !== 'hosts');
   const hosts = useHostRestores(cluster, request, isReady && wanted === 'hosts');
+  useFollowedPlan(cluster, isNewest && isReady ? (wanted === 'hosts' ? hosts : restore) : undefined);
   // This also detects a restore that was started before the page loaded, or by another user.
   const isRunning = state?.tasks.some((task) => task.state === 'running' && task.kind === 'restore') ?? false;
   if (state === undefined) return <PendingPage title={texts.restore} error={error} onRetry={() => void refetch()} />;
@@ -165,12 +161,7 @@ function Wizard({
       </div>
       {pointToDownload !== undefined ? (
         <Suspense fallback={<Waiting>{texts.planning}</Waiting>}>
-          <RestoreSummary
-            cluster={cluster}
-            shown={pointToDownload}
-            directories={undefined}
-            onBegin={() => setDownloadingPoint(newest)}
-          />
+          <RestoreSummary cluster={cluster} shown={pointToDownload} directories={undefined} isNewest={isNewest} />
         </Suspense>
       ) : wanted === 'hosts' ? (
         <HostSummary cluster={cluster} hosts={hosts} isRunning={isRunning} isReady={isReady} onAnother={onAnother} />

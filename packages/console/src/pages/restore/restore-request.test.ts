@@ -81,11 +81,20 @@ test('a snapshot file has a directory of its own', () => {
 test('data directories of one member or all follow the start of the command', () => {
   const start = ['etcd-ops', 'restore', '--bucket', '/b', '--revision', '7'];
   const directory = '/srv/{name}';
-  expect(directoriesCommand(start, { members: 'a=http://a:2380', directory, token: 't' }).join(' ')).toBe(
+  expect(directoriesCommand(start, { members: 'a=http://a:2380', directory, token: 't' })?.join(' ')).toBe(
     'etcd-ops restore --bucket /b --revision 7 --name a --data-dir /srv/a --initial-cluster a=http://a:2380 --initial-cluster-token t',
   );
   const members = 'a=http://a:2380,b=http://b:2380';
-  expect(directoriesCommand(start, { members, directory, token: 't' }).slice(6)).toEqual([
+  expect(directoriesCommand(start, { members, directory, token: 't' })?.slice(6)).toEqual([
     ...['--all-members', '--data-dir', directory, '--initial-cluster', members, '--initial-cluster-token', 't'],
   ]);
+});
+
+test.each([
+  ['', '/srv'],
+  ['a', '/srv'],
+  ['a=http://a:2380,', '/srv'],
+  ['a=http://a:2380', ' '],
+])('there is no command for the members %j and the directory %j', (members, directory) => {
+  expect(directoriesCommand([], { members, directory, token: 't' })).toBeUndefined();
 });

@@ -90,11 +90,20 @@ export function buildHostRestoreRequest(request: RestoreBody, pools: ReadonlyMap
   };
 }
 
-/** Returns the command that restores into data directories. `commandStart` names the backups and the point in time. */
+/** Returns whether a text is a value of `--initial-cluster`. Unlike `readPeers`, it allows a member to have several URLs. */
+export function namesMembers(text: string): boolean {
+  return text.split(',').every((member) => readPeers(member)?.length === 1);
+}
+
+/**
+ * Returns the command that restores into data directories, or undefined if the form is incomplete. `commandStart` names the backups and the
+ * point in time.
+ */
 export function directoriesCommand(
   commandStart: readonly string[],
   { members, directory, token }: { members: string; directory: string; token: string },
-): string[] {
+): string[] | undefined {
+  if (!namesMembers(members) || directory.trim() === '') return undefined;
   const names = members.split(',').map((member) => member.split('=')[0]!.trim());
   const dataDirs = [...new Set(names)].map((member, _, uniqueNames) => ({
     member,

@@ -9,7 +9,6 @@ const EN = {
   newest: 'The newest backup',
   newestWhy: 'Includes the last change that was uploaded.',
   chosen: (moment: string) => `The chosen time: ${moment}`,
-  goOnWith: (state: string, revision: string) => `Continue with ${state} (revision ${revision})`,
   another: 'Choose another time on the timeline',
   what: 'What do you need?',
   all: (count: number) => (count === 1 ? 'The whole cluster, one member' : `The whole cluster, ${count} members`),
@@ -65,6 +64,11 @@ const EN = {
   about: (seconds: string) => `About ${seconds}, based on the last test restore`,
   unknownTime: 'Unknown, because no test restore has run yet',
   continues: 'Bumped to',
+  atLeast: (revision: string) =>
+    `At least ${revision}. The bump grows until the restore starts, because the old cluster may still be written to.`,
+  startsAt: (revision: string) => `The revision was bumped to ${revision}.`,
+  fileAt: (revision: string) => `Snapshot file of revision ${revision}`,
+  directoryMissing: 'Enter a directory.',
   begin: (count: number) => (count === 1 ? 'Restore one member' : `Restore ${count} members`),
   after: 'After the restore, stop the old members, move each directory to its host, and start etcd from it.',
   newCluster:
@@ -106,7 +110,6 @@ const ZH: RestoreTexts = {
   newest: '最新备份',
   newestWhy: '包含已上传的最后一次变更。',
   chosen: (moment) => `选定的时间点：${moment}`,
-  goOnWith: (state, revision) => `使用${state}（revision ${revision}）继续`,
   another: '在时间线上另选时间点',
   what: '需要什么？',
   all: (count) => `整个集群，${count} 个成员`,
@@ -157,6 +160,10 @@ const ZH: RestoreTexts = {
   about: (seconds) => `约 ${seconds}，依据上次恢复测试`,
   unknownTime: '未知：尚未运行过恢复测试',
   continues: '提升至',
+  atLeast: (revision) => `至少 ${revision}。旧集群可能仍有写入，因此提升量在恢复开始之前会不断增加。`,
+  startsAt: (revision) => `revision 已提升至 ${revision}。`,
+  fileAt: (revision) => `revision ${revision} 的快照文件`,
+  directoryMissing: '请输入目录。',
   begin: (count) => `恢复 ${count} 个成员`,
   after: '随后停止旧成员，将各目录移到对应主机，并由此启动 etcd。',
   newCluster:

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath, ROOT_PATH } from '../base/api.ts';
-import { useTexts } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -14,50 +14,54 @@ import { useRestoreTexts } from './restore-texts.ts';
 
 const REFRESH_MS = 500;
 
-/** Writes a point in time as a snapshot file on the server, and downloads it once it is complete. */
-export function SnapshotFile(props: {
-  cluster: string;
-  /** The revision to restore, as `revision@timeline`. */
-  at: string;
-  onBegin: () => void;
-}): ReactNode {
-  const { cluster, at, onBegin } = props;
+/**
+ * Writes a point in time as a snapshot file on the server, and downloads it once it is complete. The file stays on the page when a newer
+ * backup changes `at`, and the button then offers a file of that backup.
+ * @param at The revision to restore, as `revision@timeline`.
+ */
+export function SnapshotFile({ cluster, at }: { cluster: string; at: string }): ReactNode {
+  const texts = useRestoreTexts();
+  const { language } = usePreferences();
+  const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
+  const [requestedAt, setRequestedAt] = useState<string>();
+  return (
+    <>
+      {requestedAt !== at && (
+        <>
+          <button
+            type="button"
+            className="button main past"
+            disabled={isLimited}
+            aria-describedby={noteId}
+            onClick={() => setRequestedAt(at)}
+          >
+            {texts.writeFile}
+          </button>
+          {note ?? <p className="soft small">{texts.fileHas}</p>}
+        </>
+      )}
+      {requestedAt !== undefined && (
+        <>
+          <h3>{texts.fileAt(Number.parseInt(requestedAt, 10).toLocaleString(language))}</h3>
+          <RequestedFile key={requestedAt} cluster={cluster} at={requestedAt} />
+        </>
+      )}
+    </>
+  );
+}
+
+function RequestedFile({ cluster, at }: { cluster: string; at: string }): ReactNode {
   const texts = useRestoreTexts();
   const common = useTexts();
-  const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
-  /** The point in time that was selected when the user pressed the button. If it changes, the user must press the button again. */
-  const [requestedAt, setRequestedAt] = useState<string>();
-  const isRequested = requestedAt === at;
-  if (requestedAt !== undefined && !isRequested) setRequestedAt(undefined);
   const { data, error, refetch, dataUpdatedAt } = useQuery({
     queryKey: ['snapshot', cluster, at],
     queryFn: async () => await ask<SnapshotState>(momentPath(cluster, at, '/snapshot')),
-    enabled: isRequested,
     // Polling stops after a failure, because another request would restart the work. Only the user retries.
     refetchInterval: ({ state: { status, data: last } }) =>
       status === 'success' && last?.state === 'writing' ? REFRESH_MS : false,
     staleTime: Infinity,
     gcTime: 0,
   });
-  if (!isRequested) {
-    return (
-      <>
-        <button
-          type="button"
-          className="button main past"
-          disabled={isLimited}
-          aria-describedby={noteId}
-          onClick={() => {
-            setRequestedAt(at);
-            onBegin();
-          }}
-        >
-          {texts.writeFile}
-        </button>
-        {note ?? <p className="soft small">{texts.fileHas}</p>}
-      </>
-    );
-  }
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
   if (data?.state === 'ready') {
     const href = `${ROOT_PATH}api/v1/${momentPath(cluster, at, '/snapshot/file')}`;

@@ -1,4 +1,4 @@
-import type { Moment, Point, SnapshotPlan, Timeline } from '@etcd-ops/http-api';
+import type { Moment, SnapshotPlan, Timeline } from '@etcd-ops/http-api';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
@@ -11,7 +11,7 @@ import { shellCommand } from '@etcd-ops/texts';
 import { RepairFirst, StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { Choice, Question, WhichMoment } from './question.tsx';
-import { directoriesCommand } from './restore-request.ts';
+import { directoriesCommand, namesMembers } from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
 import { SnapshotFile } from './snapshot-file.tsx';
@@ -34,13 +34,8 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
   const [isFile, setIsFile] = useKept('isFile', true);
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
-  /**
-   * The point in time whose download has started. It is stored so that it stays fixed when a newer backup arrives. Otherwise each new
-   * backup would make the server write another snapshot file.
-   */
-  const [downloadingPoint, setDownloadingPoint] = useState<Point>();
   const [token] = useState(newClusterToken);
-  const newest = downloadingPoint ?? timeline.newest;
+  const { newest } = timeline;
   if (newest === undefined) {
     return <NothingRestorable />;
   }
@@ -68,19 +63,21 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
           </Choice>
           {!isFile && (
             <div className="directories">
-              <Field label={texts.members} value={members} onChange={setMembers} />
-              <Field label={texts.pattern} value={directory} onChange={setDirectory} />
+              <Field label={texts.members} value={members} isWrong={!namesMembers(members)} onChange={setMembers} />
+              {!namesMembers(members) && <p className="plan-warning">{texts.membersWrong}</p>}
+              <Field
+                label={texts.pattern}
+                value={directory}
+                isWrong={directory.trim() === ''}
+                onChange={setDirectory}
+              />
+              {directory.trim() === '' && <p className="plan-warning">{texts.directoryMissing}</p>}
             </div>
           )}
         </Question>
         {!isFile && <StillRuns cluster={cluster} />}
       </div>
-      <RestoreSummary
-        cluster={cluster}
-        shown={point}
-        directories={directories}
-        onBegin={() => setDownloadingPoint(newest)}
-      />
+      <RestoreSummary cluster={cluster} shown={point} directories={directories} isNewest={point === newest} />
     </main>
   );
 }
@@ -95,9 +92,9 @@ export function RestoreSummary(props: {
   shown: { revision: number; timeline: number; time?: string | undefined };
   /** The data directories to restore, or undefined for a snapshot file. */
   directories: { members: string; directory: string; token: string } | undefined;
-  onBegin: () => void;
+  isNewest: boolean;
 }): ReactNode {
-  const { cluster, shown, directories, onBegin } = props;
+  const { cluster, shown, directories, isNewest } = props;
   const texts = useRestoreTexts();
   const at = `${shown.revision}@${shown.timeline}`;
   const { data, error, refetch } = useQuery({
@@ -110,23 +107,29 @@ export function RestoreSummary(props: {
   });
   const commandWords =
     directories === undefined ? data?.command : directoriesCommand(data?.commandStart ?? [], directories);
-  const command = commandWords === undefined ? '' : shellCommand(commandWords);
   return (
     <aside aria-labelledby="summary">
       <section className="summary">
         <h2 id="summary">{texts.happens}</h2>
         {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
         {data === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
-        {data !== undefined && <PlanFacts plan={data} write={directories === undefined ? texts.fileOf : texts.dirOf} />}
+        {data !== undefined && (
+          <PlanFacts
+            plan={data}
+            write={directories === undefined ? texts.fileOf : texts.dirOf}
+            isBumpGrowing={directories !== undefined}
+          />
+        )}
         {directories === undefined ? (
-          <SnapshotFile cluster={cluster} at={at} onBegin={onBegin} />
+          // A file is cleared when the user chooses another point in time, but not when a newer backup arrives.
+          <SnapshotFile key={isNewest ? 'newest' : at} cluster={cluster} at={at} />
         ) : (
           <p className="soft small">
             {texts.commandHere} {texts.newCluster}
           </p>
         )}
       </section>
-      {data !== undefined && <SameCommand command={command} />}
+      {data !== undefined && commandWords !== undefined && <SameCommand command={shellCommand(commandWords)} />}
     </aside>
   );
 }

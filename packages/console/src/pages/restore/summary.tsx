@@ -56,6 +56,7 @@ export function Summary({ cluster, request, wanted, restore, isRunning, isReady,
           <>
             <PlanFacts
               plan={data}
+              isBumpGrowing={wanted !== 'file'}
               write={(bytes) =>
                 wanted === 'file' ? texts.fileOf(bytes) : texts.directories(request.members.length, bytes)
               }
@@ -135,7 +136,7 @@ export function RestoreProgress(props: {
     refetchInterval: ({ state }) => (['done', 'failed'].includes(state.data?.state ?? '') ? false : REFRESH_MS),
   });
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
-  const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure, waitingFor, phase } = data ?? {};
+  const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure, waitingFor, phase, continuesAt } = data ?? {};
   const waitReason = waitingFor?.reason ?? (phase === 'store-outage' ? 'store' : '');
   if (state === 'done' && file !== undefined) return <FileFacts file={file} />;
   if (state === 'done') {
@@ -147,6 +148,7 @@ export function RestoreProgress(props: {
             <strong>{texts.done}</strong> {member === undefined && texts.doneWhy}
           </span>
         </p>
+        {continuesAt !== undefined && <p>{texts.startsAt(continuesAt.toLocaleString(language))}</p>}
         {starts !== undefined && <StartCommands starts={starts} />}
       </>
     );

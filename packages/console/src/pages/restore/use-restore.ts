@@ -6,7 +6,9 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query';
+import { useEffect } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
+import { useTimeline } from '../base/queries.ts';
 import { useKept } from '../base/use-kept.ts';
 
 interface BegunRestore {
@@ -49,4 +51,21 @@ export function useRestore(cluster: string, request: RestoreBody, isReady: boole
   });
   const begun = begunRestores.find((one) => one.requestJson === requestJson);
   return { plan, begin, begun, reset: () => setBegunRestores(begunRestores.filter((one) => one !== begun)) };
+}
+
+/** Plans a restore of the newest backup again when a newer backup has arrived, unless the restore has begun. */
+export function useFollowedPlan(
+  cluster: string,
+  restore: { plan: UseQueryResult<{ revision: number; timeline: number }>; begun: unknown } | undefined,
+): void {
+  const newest = useTimeline(cluster).data?.newest;
+  const { data, refetch } = restore?.plan ?? {};
+  const isOld =
+    newest !== undefined &&
+    data !== undefined &&
+    restore?.begun === undefined &&
+    (newest.timeline - data.timeline || newest.revision - data.revision) > 0;
+  useEffect(() => {
+    if (isOld) void refetch?.({ cancelRefetch: false });
+  }, [isOld, newest?.revision, refetch]);
 }

@@ -15,7 +15,8 @@ import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { KeyList, useWriting } from '../undelete/undelete-form.tsx';
+import { ShowAll, TitledList } from '../parts/show-all.tsx';
+import { useWriting } from '../undelete/undelete-form.tsx';
 import { mustWait, PlanNeeds } from '../undelete/plan-needs.tsx';
 import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { useRollbackTexts } from './rollback-texts.ts';
@@ -29,6 +30,7 @@ interface RollbackFormProps {
   onKeep: (kinds: GuardedDeletion[]) => void;
   /** Plans the rollback again with the current options. */
   onCompare: () => void;
+  onShowAll: () => void;
 }
 
 /**
@@ -36,7 +38,15 @@ interface RollbackFormProps {
  * time. `plan.confirm` lists the kinds of objects whose deletion is risky, such as volumes. For each kind, the user must either allow the
  * deletion or keep the objects.
  */
-export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
+export function RollbackForm({
+  route,
+  plan,
+  request,
+  isOld,
+  onKeep,
+  onCompare,
+  onShowAll,
+}: RollbackFormProps): ReactNode {
   const [texts, undeleteTexts] = [useRollbackTexts(), useUndeleteTexts()];
   const { cluster } = route;
   const { counts, confirm, terminating = [] } = plan;
@@ -46,7 +56,7 @@ export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }:
   // again.
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const approvalId = (risky: RollbackSummary['confirm'][number]): string => JSON.stringify(risky);
-  const { writeState, error, isBusy, write, forget } = useWriting<RollbackBody>(route, '/rollback');
+  const { writeState, error, isBusy, write, forget } = useWriting<RollbackBody>(route, '/rollback', request);
   const compare = (): void => {
     forget();
     setTyped('');
@@ -80,10 +90,10 @@ export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }:
             />
             <span>
               <strong>{texts.allow(texts.guarded[risky.kind])}</strong>
-              {risky.examples.join(', ') +
-                (risky.keys > risky.examples.length ? ` + ${risky.keys - risky.examples.length}` : '')}
+              {risky.examples.join(', ')}
             </span>
           </label>
+          <ShowAll more={risky.keys - risky.examples.length} onShow={onShowAll} />
           <button type="button" className="button" onClick={() => onKeep([...keep, risky.kind])}>
             {texts.keep}
           </button>
@@ -142,9 +152,9 @@ function Done({
         <strong>{texts.done(verified)}</strong>
       </p>
       {missing > 0 && <p className="plan-warning">{undeleteTexts.missing(missing)}</p>}
-      <KeyList title={undeleteTexts.meanwhile(changedMeanwhile.length)} lines={linesOf(changedMeanwhile)} />
-      <KeyList title={undeleteTexts.vanished(vanished.length)} lines={linesOf(vanished.map(({ key }) => key))} />
-      <KeyList title={texts.remaining(remaining.length)} lines={linesOf(remaining)} />
+      <TitledList title={undeleteTexts.meanwhile(changedMeanwhile.length)} lines={linesOf(changedMeanwhile)} />
+      <TitledList title={undeleteTexts.vanished(vanished.length)} lines={linesOf(vanished.map(({ key }) => key))} />
+      <TitledList title={texts.remaining(remaining.length)} lines={linesOf(remaining)} />
       {undo !== undefined && (
         <>
           <a className="button" href={hrefOf({ ...route, at: undo.moment })}>

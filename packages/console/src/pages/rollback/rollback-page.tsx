@@ -13,13 +13,14 @@ import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
-import type { ClusterRoute } from '../base/route.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { useLive } from '../live/use-live.ts';
 import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
+import { ShowAll } from '../parts/show-all.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { PlanVolumes } from '../undelete/plan-volumes.tsx';
 import { Hindrance, LeftOut, nameOfSelection, NothingSelected, selectionOf } from '../undelete/undelete-page.tsx';
@@ -63,6 +64,8 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
   const release = useSettled(typedRelease, TYPING_MS);
   const [keep, setKeep] = useState<GuardedDeletion[]>([]);
   const [leavesLeased, setLeavesLeased] = useState(false);
+  const [listsAll, setListsAll] = useState(false);
+  const showAll = (): void => setListsAll(true);
   const request: RollbackPlanRequest = {
     select,
     keep,
@@ -80,8 +83,13 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
     // After every write, the console refetches the queries whose TanStack query key begins with `plan`. When reverting an etcd key's most
     // recent change, use a different query key. Otherwise the page would refetch after the rollback, and offer to revert the rollback
     // itself.
-    queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request],
-    queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
+    queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request, listsAll],
+    queryFn: async () =>
+      await ask<RollbackSummary>(
+        momentPath(cluster, at!, '/rollback-plan'),
+        {},
+        { ...request, ...(listsAll && { listsAll }) },
+      ),
     enabled: at !== undefined,
     placeholderData: keepPreviousData,
     staleTime: 0,
@@ -119,8 +127,12 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
               request={canApplyHere ? request : undefined}
             />
             {plan.continues && <p className="plan-warning">{texts.continues}</p>}
-            <Changes plan={plan} />
-            <LeftOut plan={plan} />
+            <Changes
+              plan={plan}
+              keysRoute={{ page: 'keys', cluster, at: `${plan.revision}@${at!.split('@')[1]}` }}
+              onShowAll={showAll}
+            />
+            <LeftOut plan={plan} onShowAll={showAll} />
           </>
         )}
       </section>
@@ -144,6 +156,7 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
               request={request}
               isOld={isFetching || error !== null || release !== typedRelease}
               onKeep={setKeep}
+              onShowAll={showAll}
               onCompare={() => void refetch()}
             />
           ) : (
@@ -159,7 +172,9 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
 }
 
 /** Lists the planned changes. Deletions come first, because they are what distinguishes a rollback from an undelete. */
-function Changes({ plan: { counts, changes, equal } }: { plan: RollbackSummary }): ReactNode {
+function Changes(props: { plan: RollbackSummary; keysRoute: ClusterRoute; onShowAll: () => void }): ReactNode {
+  const { plan, keysRoute, onShowAll } = props;
+  const { counts, changes, equal } = plan;
   const texts = useRollbackTexts();
   const { language } = usePreferences();
   const actions = (['delete', 'revert', 'create'] as const).filter((action) => counts[action] > 0);
@@ -173,16 +188,15 @@ function Changes({ plan: { counts, changes, equal } }: { plan: RollbackSummary }
             <h2>{`${texts.actions[action]}: ${counts[action].toLocaleString(language)}`}</h2>
             {shown.some(({ diff }) => diff !== undefined) && <p className="soft small">{texts.legend}</p>}
             <ul>
-              {shown.map(({ name, diff }) => (
-                <li key={name}>
-                  {readableKey(name)}
+              {shown.map(({ key, name, diff }) => (
+                <li key={key}>
+                  {readableKey(name)}{' '}
+                  {action === 'revert' && <a href={hrefOf({ ...keysRoute, key })}>{texts.wholeValues}</a>}
                   {diff !== undefined && <Diff lines={diff} />}
                 </li>
               ))}
-              {counts[action] > shown.length && (
-                <li className="quiet">+ {(counts[action] - shown.length).toLocaleString(language)}</li>
-              )}
             </ul>
+            <ShowAll more={counts[action] - shown.length} onShow={onShowAll} />
           </section>
         );
       })}

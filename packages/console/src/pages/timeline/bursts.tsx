@@ -2,6 +2,9 @@ import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { hrefOf } from '../base/route.ts';
 import { shortTime } from '../base/times.ts';
+import { useDeletedTexts } from '../deleted/deleted-texts.ts';
+import { StandingReason } from '../deleted/standing-reason.tsx';
+import type { Standing } from '../deleted/use-standings.ts';
 import { readableKey } from '../keys/readable.ts';
 import { burstRoute, type Burst } from './use-activity.ts';
 import { useChartWidth } from './use-chart-width.ts';
@@ -43,13 +46,14 @@ export function Bursts(props: {
   cluster: string;
   view: View;
   bursts: readonly Burst[];
-  /** Whether the deleted keys exist again. */
-  isBack: (burst: Burst) => boolean;
+  standingOf: (burst: Burst) => Standing | undefined;
   /** Whether an alarm above the chart already describes this burst. If so, the label only links to the point in time before it. */
   isShownAbove: (burst: Burst) => boolean;
   onChoose: (id: string) => void;
 }): ReactNode {
-  const { cluster, view, bursts, isBack, isShownAbove, onChoose } = props;
+  const { cluster, view, bursts, standingOf, isShownAbove, onChoose } = props;
+  const isBack = (burst: Burst): boolean => standingOf(burst)?.answer === 'yes';
+  const deletedTexts = useDeletedTexts();
   const texts = useTexts();
   const { language } = usePreferences();
   const shown = numbered(view, bursts);
@@ -71,11 +75,12 @@ export function Bursts(props: {
                 <>
                   <strong className={isBack(burst) ? 'back' : undefined}>{texts.burst(deletes, seconds)}</strong>
                   <span>{description}</span>
+                  <StandingReason standing={standingOf(burst)} />
                 </>
               )}
             </button>
             {isBack(burst) ? (
-              <span>{texts.keysBack}</span>
+              <span>{deletedTexts.restored}</span>
             ) : (
               !isShownAbove(burst) && (
                 <a

@@ -1,8 +1,11 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
 import { useState, type KeyboardEvent, type MouseEvent, type ReactNode, useRef, type PointerEvent } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { age, clockTime, dayTime, shortTime, typedTime } from '../base/times.ts';
-import { useIsBack } from '../deleted/use-deleted.ts';
+import { hrefOf } from '../base/route.ts';
+import { age, clockTime, dayTime, momentTime, shortTime, typedTime } from '../base/times.ts';
+import { useDeletedTexts } from '../deleted/deleted-texts.ts';
+import { useBurstDeletions } from '../deleted/use-deleted.ts';
+import { useStandings, type Standing } from '../deleted/use-standings.ts';
 import { BurstNumbers, Bursts } from './bursts.tsx';
 import { Fulls } from './fulls.tsx';
 import type { Burst } from './use-activity.ts';
@@ -53,7 +56,9 @@ const DRAG_PX_MIN = 6;
 export function Chart(props: ChartProps): ReactNode {
   const { view, timeline, activity, moment, storedMs, onTime, onDrag } = props;
   const texts = useTexts();
-  const isBack = useIsBack(props.cluster, props.timeline, props.activity?.bursts ?? []);
+  const standingOf = useBurstStandings(props);
+  const isBack = (burst: Burst): boolean => standingOf(burst)?.answer === 'yes';
+  const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
   const [hoverMs, setHoverMs] = useState<number>();
   const timeAt = ({ currentTarget, clientX }: MouseEvent): number => {
@@ -98,7 +103,7 @@ export function Chart(props: ChartProps): ReactNode {
   const valueText =
     moment === undefined || chosenMs === undefined
       ? texts.now
-      : `${shortTime(chosenMs, language)}, ${texts.revision(moment.revision.toLocaleString(language))}`;
+      : `${momentTime(chosenMs)}, ${texts.revision(moment.revision.toLocaleString(language))}`;
   return (
     <div className="chart">
       <div className="drawing">
@@ -150,7 +155,7 @@ export function Chart(props: ChartProps): ReactNode {
                 className={`cursor${chosenMs > (view.fromMs + view.toMs) / 2 ? ' late' : ''}`}
                 style={{ left: percentOf(view, chosenMs) }}
               >
-                <span className="chip">{shortTime(chosenMs, language)}</span>
+                <span className="chip">{momentTime(chosenMs)}</span>
               </i>
             </>
           )}
@@ -160,7 +165,7 @@ export function Chart(props: ChartProps): ReactNode {
           view={view}
           bursts={activity?.bursts ?? []}
           isShownAbove={(burst) => !isBack(burst) && hasAlarm(props.alarms, burst)}
-          isBack={isBack}
+          standingOf={standingOf}
           onChoose={props.choice.byId}
         />
       </div>
@@ -170,9 +175,32 @@ export function Chart(props: ChartProps): ReactNode {
           : activity !== undefined && [...activity.writes, ...activity.deletes].every((count) => count === 0)
             ? texts.noChanges
             : texts.dragHint}
+        {(activity?.isEstimated === true || activity?.deletes.some((count) => count > 0) === true) && (
+          <>
+            {` ${texts.largestDeletions} `}
+            <a className="all-deletions" href={hrefOf({ page: 'deleted', cluster: props.cluster })}>
+              {deletedTexts.seeAll}
+            </a>
+          </>
+        )}
       </p>
     </div>
   );
+}
+
+/** Returns a function that says whether the deletion of a burst is restored, or returns undefined while the deletion is not known. */
+function useBurstStandings({ cluster, timeline, activity }: ChartProps): (burst: Burst) => Standing | undefined {
+  const bursts = activity?.bursts ?? [];
+  const deletionOf = useBurstDeletions(cluster, timeline, bursts);
+  const standingOf = useStandings(
+    cluster,
+    timeline,
+    bursts.flatMap((burst) => deletionOf(burst) ?? []),
+  );
+  return (burst) => {
+    const deletion = deletionOf(burst);
+    return deletion && standingOf(deletion);
+  };
 }
 
 function horizontalSpan(view: View, { fromMs, toMs }: View): { left: string; right: string } {

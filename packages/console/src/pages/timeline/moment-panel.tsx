@@ -1,5 +1,6 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
 import { useEffect, useState, type ReactNode } from 'react';
+import { mayBeOlder } from '../base/asked-times.ts';
 import { parseMoment, type MomentWords } from '../base/moment-words.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useClusters } from '../base/queries.ts';
@@ -9,6 +10,7 @@ import { age, zonedTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { OlderState } from '../parts/older-state.tsx';
 import { refusalOf, typedMoment } from '../parts/other-moment.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { TimeText } from '../parts/time-text.tsx';
@@ -59,7 +61,7 @@ export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, h
             <p>{hasTimes ? texts.chooseMomentWhy : texts.chooseRevisionWhy}</p>
           </>
         ) : (
-          <MomentFacts moment={moment} timeline={timeline} bursts={bursts} />
+          <MomentFacts route={route} moment={moment} timeline={timeline} bursts={bursts} />
         )}
         {moment !== undefined && canRestore && <AtCommand cluster={route.cluster} momentId={moment.id} />}
       </div>
@@ -109,10 +111,11 @@ function GapEdges({ timeline, choice }: Pick<PanelProps, 'timeline' | 'choice'>)
 }
 
 function MomentFacts({
+  route,
   moment,
   timeline,
   bursts,
-}: Pick<PanelProps, 'timeline' | 'bursts'> & { moment: Moment }): ReactNode {
+}: Pick<PanelProps, 'route' | 'timeline' | 'bursts'> & { moment: Moment }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   const nowMs = useClock();
@@ -134,11 +137,15 @@ function MomentFacts({
         )}
         {texts.revision(revision.toLocaleString(language))}
       </p>
-      {moment.warnings.map((warning) => (
-        <p key={warning} className="warning">
-          <Prose text={warning} />
-        </p>
-      ))}
+      {moment.isTimeAmbiguous === true && <p>{texts.timeAmbiguous}</p>}
+      <OlderState moment={moment} route={route} />
+      {moment.warnings
+        .filter((_, index) => !mayBeOlder(moment.warningFacts?.[index]))
+        .map((warning) => (
+          <p key={warning} className="moment-warning">
+            <Prose text={warning} />
+          </p>
+        ))}
     </>
   );
 }

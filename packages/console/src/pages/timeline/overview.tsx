@@ -1,8 +1,8 @@
 import type { Point, Timeline } from '@etcd-ops/http-api';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { Texts } from '../base/texts-en.ts';
-import { dayTime, shortTime } from '../base/times.ts';
+import { dayTime, momentTime } from '../base/times.ts';
 import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon, type Sign } from '../parts/icon.tsx';
 import { Span } from './chart.tsx';
@@ -29,7 +29,9 @@ export function Overview(props: {
 }): ReactNode {
   const { cluster, timeline, view, onShow, onChoose } = props;
   const texts = useTexts();
-  const signs = listSigns(timeline, texts, usePinLabel(cluster, timeline));
+  const [gapsNamed, setGapsNamed] = useState(GAPS_NAMED);
+  const named = { ...timeline, gaps: timeline.gaps.slice(-gapsNamed) };
+  const signs = listSigns(named, texts, usePinLabel(cluster, timeline));
   const { language } = usePreferences();
   const times = [...timeline.ranges.map(({ fromTime }) => fromTime), ...timeline.fulls.map(({ time }) => time)];
   const firstMs = Math.min(...times.flatMap((time) => (time === undefined ? [] : [Date.parse(time)])));
@@ -87,6 +89,11 @@ export function Overview(props: {
         />
       </div>
       <Signs signs={signs} whole={whole} onChoose={onChoose} isLeaving={leavingMs.length > 0} />
+      {timeline.gaps.length > gapsNamed && (
+        <button type="button" className="button bare" onClick={() => setGapsNamed(Infinity)}>
+          {texts.earlierGaps(timeline.gaps.length - gapsNamed)}
+        </button>
+      )}
     </div>
   );
 }
@@ -113,7 +120,7 @@ function Signs(props: {
           onClick={() => onChoose(`${revision}@${timelineNumber}`)}
         >
           <Icon sign={sign} />
-          {time !== undefined && <span className="quiet">{shortTime(Date.parse(time), language)}</span>}
+          {time !== undefined && <span className="quiet">{momentTime(Date.parse(time))}</span>}
           <span className="words" title={words}>
             {words}
           </span>
@@ -123,12 +130,12 @@ function Signs(props: {
   );
 }
 
-/** Returns the icon, the label and the point in time of each pin, fork and recent gap, oldest first. */
+/** Returns the icon, the label and the point in time of each pin, fork and gap, oldest first. */
 function listSigns({ pins, forks, gaps }: Timeline, texts: Texts, pinLabel: PinLabel): [Sign, string, Point][] {
   const signs = [
     ...pins.map((pin): [Sign, string, Point] => ['flag', pinLabel(pin), pin]),
     ...forks.map((fork): [Sign, string, Point] => ['fork', texts.fork, fork]),
-    ...gaps.slice(-GAPS_NAMED).map(({ after }): [Sign, string, Point] => ['ring', texts.gap, after]),
+    ...gaps.map(({ after }): [Sign, string, Point] => ['ring', texts.gap, after]),
   ];
   return signs.toSorted(([, , left], [, , right]) => Date.parse(left.time ?? '') - Date.parse(right.time ?? ''));
 }

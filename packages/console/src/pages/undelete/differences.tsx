@@ -10,6 +10,7 @@ import { ValueDiff } from '../keys/shown-value.tsx';
 import { formsOf } from '../keys/value-forms.ts';
 import { livePath } from '../live/use-live.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
+import { ShowAll } from '../parts/show-all.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
 /** The two states that are compared. `at` is the revision to restore from, as `revision@timeline`. */
@@ -26,7 +27,11 @@ interface Sides {
  * Lists the keys that were selected for an undelete and have changed since the chosen point in time. A key's values are fetched only when
  * the user expands the key, so that each read is authorised and audited.
  */
-export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary }): ReactNode {
+export function Differences({
+  plan,
+  onShowAll,
+  ...sides
+}: Sides & { plan: UndeleteSummary; onShowAll: () => void }): ReactNode {
   const texts = useUndeleteTexts();
   const { different = [], overwritten, changed, comparedWith } = plan;
   if (different.length === 0) return null;
@@ -37,7 +42,7 @@ export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary 
       {different.map(({ key, name }) => (
         <Difference key={key} {...sides} name={name} keyName={key} revision={comparedWith.revision} />
       ))}
-      {unlistedCount > 0 && <p className="quiet small">{texts.andMore(unlistedCount)}</p>}
+      <ShowAll more={unlistedCount} onShow={onShowAll} />
     </>
   );
 }

@@ -1,5 +1,6 @@
 import type { RollbackSummary } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
+import { TitledList } from '../parts/show-all.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
 type Needs = Pick<RollbackSummary, 'terminating' | 'skipsTerminating' | 'holders' | 'missingReferences'>;
@@ -19,12 +20,19 @@ export function PlanNeeds({ plan }: { plan: Needs }): ReactNode {
   return (
     <>
       {terminating !== undefined && (
-        <p className="plan-warning">
-          {(mustWait(plan) ? texts.terminating : texts.skipped)(terminating)}
-          {holders.map(({ name, finalizers }) => ` ${texts.blocker(name, finalizers.join(', '))}`).join('')}
-        </p>
+        <div className="plan-warning plan-volumes">
+          <p>{(mustWait(plan) ? texts.terminating : texts.skipped)(terminating)}</p>
+          <TitledList
+            title={texts.blockers}
+            lines={holders.map(({ name, finalizers }) => texts.blocker(name, finalizers.join(', ')))}
+          />
+        </div>
       )}
-      {missingReferences !== undefined && <p className="plan-warning">{texts.missingReferences(missingReferences)}</p>}
+      {missingReferences !== undefined && (
+        <div className="plan-warning plan-volumes">
+          <TitledList title={texts.missingReferences} lines={missingReferences} />
+        </div>
+      )}
     </>
   );
 }

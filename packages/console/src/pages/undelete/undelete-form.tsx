@@ -10,10 +10,9 @@ import { refreshLive } from '../live/use-live.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { TitledList } from '../parts/show-all.tsx';
 import { mustWait, PlanNeeds } from './plan-needs.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
-
-const EXAMPLES_MAX = 20;
 
 interface UndeleteFormProps {
   route: ClusterRoute;
@@ -36,15 +35,25 @@ interface Writing<Body> {
   forget: () => void;
 }
 
-/** Asks the server to apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back. */
+/**
+ * Asks the server to apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back.
+ * @param options The options of the form. If they change after a write, its outcome is cleared, so that the form offers the next write.
+ */
 export function useWriting<Body extends object>(
   { cluster, at }: ClusterRoute,
   apiPath: '/return' | '/rollback',
+  options?: object,
 ): Writing<Body> {
   const queries = useQueryClient();
   const [writeState, setWriteState] = useState<WriteState>();
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
+  const optionsText = JSON.stringify(options);
+  const [shownOptions, setShownOptions] = useState(optionsText);
+  if (shownOptions !== optionsText) {
+    setShownOptions(optionsText);
+    if (writeState?.state === 'done') setWriteState(undefined);
+  }
   const write = async (request: Body): Promise<void> => {
     setBusy(true);
     setError(undefined);
@@ -84,7 +93,7 @@ export function UndeleteForm({ route, plan, request, isOld, onCompare }: Undelet
   const { returns, overwritten, terminating = [], otherCluster } = plan;
   const [typed, setTyped] = useState('');
   const [allowOtherCluster, setAllowOtherCluster] = useState(false);
-  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteBody>(route, '/return');
+  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteBody>(route, '/return', request);
   const compare = (): void => {
     forget();
     setTyped('');
@@ -167,15 +176,15 @@ function Done(props: { route: ClusterRoute; writeState: UndeleteDone; onCompare:
         <strong>{texts.done(verified)}</strong>
       </p>
       {missing > 0 && <p className="plan-warning">{texts.missing(missing)}</p>}
-      <KeyList
+      <TitledList
         title={texts.meanwhile(changedMeanwhile.length)}
         lines={changedMeanwhile.map((key) => readableKey(key))}
       />
-      <KeyList
+      <TitledList
         title={texts.refused(refused.length)}
         lines={refused.map(({ key, message }) => `${readableKey(key)}: ${message}`)}
       />
-      <KeyList
+      <TitledList
         title={texts.vanished(vanished.length)}
         lines={vanished.map(({ key, reason }) => `${readableKey(key)} (${texts.vanishedWith[reason] ?? reason})`)}
       />
@@ -189,20 +198,5 @@ function Done(props: { route: ClusterRoute; writeState: UndeleteDone; onCompare:
         {texts.compareAgain}
       </button>
     </div>
-  );
-}
-
-export function KeyList({ title, lines }: { title: string; lines: readonly string[] }): ReactNode {
-  if (lines.length === 0) return null;
-  return (
-    <>
-      <p>{title}</p>
-      <ul className="examples">
-        {lines.slice(0, EXAMPLES_MAX).map((line) => (
-          <li key={line}>{line}</li>
-        ))}
-        {lines.length > EXAMPLES_MAX && <li>+ {lines.length - EXAMPLES_MAX}</li>}
-      </ul>
-    </>
   );
 }

@@ -15,6 +15,7 @@ import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure, shownDetail, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
+import { ShowAll } from '../parts/show-all.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { UndeleteForm } from './undelete-form.tsx';
 import { Differences } from './differences.tsx';
@@ -72,6 +73,8 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
   const undeleteTexts = useUndeleteTexts();
   const destination = useDestination(whole);
   const [overwrite, setOverwrite] = useState(false);
+  const [listsAll, setListsAll] = useState(false);
+  const showAll = (): void => setListsAll(true);
   const { data: live, error: liveError } = useLive(route.cluster);
   const isRunning = live?.state === 'live';
   const { isLimited, note } = useRoleLimit('write', route.cluster);
@@ -85,12 +88,12 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
     isPlaceholderData,
     isFetching,
   } = useQuery({
-    queryKey: ['plan', cluster, at, isRunning ? 'running' : now, select, overwrite, destination.fields],
+    queryKey: ['plan', cluster, at, isRunning ? 'running' : now, select, overwrite, destination.fields, listsAll],
     queryFn: async () => {
       return await ask<UndeleteSummary>(
         momentPath(cluster, at!, '/plan'),
         {},
-        isRunning ? request : { ...request, now },
+        { ...request, ...(!isRunning && { now }), ...(listsAll && { listsAll }) },
       );
     },
     // Wait until it is known whether the cluster runs, because that decides what the plan compares with.
@@ -122,7 +125,7 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
             </p>
             <PlanVolumes route={route} plan={plan} apiPath="/return" request={isHere ? request : undefined} />
             <Sums plan={plan} />
-            <Groups plan={plan} />
+            <Groups plan={plan} onShowAll={showAll} />
             <KindChoices plan={plan} kinds={kinds} />
             {isInPlace && (
               <Differences
@@ -131,9 +134,10 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
                 at={at!}
                 thenName={momentName(moment)}
                 now={isRunning ? undefined : now}
+                onShowAll={showAll}
               />
             )}
-            <LeftOut plan={isInPlace ? plan : { leftOut: plan.leftOut }} />
+            <LeftOut plan={isInPlace ? plan : { leftOut: plan.leftOut }} onShowAll={showAll} />
           </>
         )}
         <OtherWays
@@ -231,7 +235,7 @@ function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
   );
 }
 
-function Groups({ plan: { groups } }: { plan: UndeleteSummary }): ReactNode {
+function Groups({ plan: { groups }, onShowAll }: { plan: UndeleteSummary; onShowAll: () => void }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   if (groups.length === 0) return null;
@@ -252,7 +256,7 @@ function Groups({ plan: { groups } }: { plan: UndeleteSummary }): ReactNode {
         {groups.map(({ name, returns, overwritten, examples }) => (
           <tr key={name}>
             <td>
-              <Examples name={name} examples={examples} count={returns + overwritten} />
+              <Examples name={name} examples={examples} count={returns + overwritten} onShowAll={onShowAll} />
             </td>
             <td className="number">{returns.toLocaleString(language)}</td>
             <td className={overwritten > 0 ? 'number over' : 'number quiet'}>{overwritten.toLocaleString(language)}</td>
@@ -263,7 +267,11 @@ function Groups({ plan: { groups } }: { plan: UndeleteSummary }): ReactNode {
   );
 }
 
-export function LeftOut({ plan }: { plan: Pick<UndeleteSummary, 'leftOut' | 'different'> }): ReactNode {
+export function LeftOut(props: {
+  plan: Pick<UndeleteSummary, 'leftOut' | 'different'>;
+  onShowAll: () => void;
+}): ReactNode {
+  const { plan, onShowAll } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   // Changed keys are listed with their differences.
@@ -278,22 +286,29 @@ export function LeftOut({ plan }: { plan: Pick<UndeleteSummary, 'leftOut' | 'dif
           name={`${keys.toLocaleString(language)}: ${texts.because[reason] ?? reason}`}
           examples={examples}
           count={keys}
+          onShowAll={onShowAll}
         />
       ))}
     </>
   );
 }
 
-function Examples({ name, examples, count }: { name: string; examples: readonly string[]; count: number }): ReactNode {
+function Examples(props: {
+  name: string;
+  examples: readonly string[];
+  count: number;
+  onShowAll: () => void;
+}): ReactNode {
+  const { name, examples, count, onShowAll } = props;
   return (
     <details>
       <summary>{readableKey(name)}</summary>
       <ul>
-        {examples.map((example) => (
-          <li key={example}>{readableKey(example)}</li>
+        {examples.map((example, index) => (
+          <li key={index}>{readableKey(example)}</li>
         ))}
-        {count > examples.length && <li className="quiet">+ {count - examples.length}</li>}
       </ul>
+      <ShowAll more={count - examples.length} onShow={onShowAll} />
     </details>
   );
 }

@@ -40,13 +40,12 @@ const EN = {
       : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone, or Kubernetes will delete these keys again.`,
   skipped: (names: readonly string[]) =>
     `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Try again after they have been deleted.`,
-  blocker: (name: string, finalizers: string) =>
-    `${name} blocks the deletion of its namespace with the finalizer ${finalizers}.`,
-  missingReferences: (names: readonly string[]) =>
-    `The restored objects refer to other objects that are missing. The restored objects will not work until you undelete or create the following: ${names.join(', ')}.`,
+  blocker: (name: string, finalizers: string) => `${name}, with the finalizer ${finalizers}`,
+  missingReferences:
+    'The restored objects refer to other objects that are missing. The restored objects will not work until you undelete or create the following:',
+  blockers: 'These objects block the deletion of their namespace:',
   changedSince: 'Changed since, and not overwritten',
   lostByOverwriting: 'What will be overwritten',
-  andMore: (count: number) => `And ${keyCount(count)} more. The Keys page shows all differences.`,
   fewerKinds: 'Choose fewer kinds',
   sameCommand: 'Equivalent command',
   commandOverNats:
@@ -87,10 +86,10 @@ const ZH: UndeleteTexts = {
   terminating: (names) => `命名空间 ${names.join('、')} 仍在删除中。请等待删除完成，否则这些 key 会被一并删除。`,
   changedSince: '此后已变更且保持不变的内容',
   skipped: (names) => `命名空间 ${names.join('、')} 仍在删除中，因此不在本计划内。请在删除完成后重新比较。`,
-  blocker: (name, finalizers) => `${name} 的 finalizer ${finalizers} 阻止了删除。`,
-  missingReferences: (names) => `在找回或创建以下对象之前，依赖它们的对象无法工作：${names.join('、')}。`,
+  blocker: (name, finalizers) => `${name}，finalizer 为 ${finalizers}`,
+  missingReferences: '在找回或创建以下对象之前，依赖它们的对象无法工作：',
+  blockers: '以下对象阻止了其命名空间的删除：',
   lostByOverwriting: '将被覆盖的内容',
-  andMore: (count) => `另有 ${zhNumber(count)} 个 key。全部差异见 Key 页面。`,
   fewerKinds: '只选部分类型',
   sameCommand: '等效命令',
   commandOverNats:

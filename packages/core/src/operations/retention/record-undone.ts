@@ -8,7 +8,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 const ALARM_MS = 86_400_000;
 
 /**
- * Records in the repository that mass deletions of keys were undone, which ends their alarms. `deletions` are their ids.
+ * Records in the repository that the keys of mass deletions exist again, which ends their alarms. `deletions` are their ids.
  *
  * When etcd-ops detects such a deletion, it pins the revision before it, and readers of the repository treat that pin as an alarm. The pin
  * cannot be edited, because `copy` and `check` treat a changed pin as tampering. To end the alarm, this function therefore adds a second,
@@ -30,7 +30,7 @@ export async function recordUndone(
       ...pin,
       id,
       undone,
-      reason: `The deletion ${undone} was undone`,
+      reason: `The keys of the deletion ${undone} exist again, possibly with other values`,
       until: new Date(untilMs).toISOString(),
     };
     await store.put(retentionRecordKey({ kind: 'pin', cluster, id }), encodePin(record), {
