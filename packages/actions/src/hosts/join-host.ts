@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { MemberSpec } from '@etcd-ops/core';
 import { shellLine, shellSequence, shellWord, type LocalizedText } from '@etcd-ops/texts';
-import { parseDocument } from 'yaml';
+import { parseDocument, type ScalarTag } from 'yaml';
 import { formatYaml } from '../yaml/index.ts';
 import { initialClusterOf } from '../recover/old-members.ts';
 import { JOIN_MARK } from './host-functions.ts';
@@ -87,9 +87,16 @@ export function joinSettings(
   return { text, config: config?.toString() };
 }
 
+/** The kubelet reads `0644` as an octal number and `yes` as a boolean, as YAML 1.1 does, but leaves times and dates as text. */
+const KUBELET_SCALARS: ScalarTag[] = [
+  { tag: 'tag:yaml.org,2002:int', default: true, test: /^0[0-7]+$/, resolve: (text) => Number.parseInt(text, 8) },
+  { tag: 'tag:yaml.org,2002:bool', default: true, test: /^(?:[Yy](?:es)?|YES|[Oo]n|ON)$/, resolve: () => true },
+  { tag: 'tag:yaml.org,2002:bool', default: true, test: /^(?:[Nn]o?|NO|[Oo]ff|OFF)$/, resolve: () => false },
+];
+
 function manifestWith(text: string, words: readonly string[], unsetVariables: readonly string[]): string {
   type Container = { command?: string[]; args?: string[]; env?: { name: string }[] | undefined };
-  const pod = parseManifest(text) as { spec: { containers: Container[] } };
+  const pod = parseManifest(text, KUBELET_SCALARS) as { spec: { containers: Container[] } };
   const etcd = pod.spec.containers.find(
     ({ command, args }) => posix.basename((command ?? args)?.[0] ?? '') === 'etcd',
   )!;

@@ -66,21 +66,14 @@ export function readManifest(id: string, text: string): HostService[] {
   return containersOf({ kind: 'pod', id, text, isDisabled: true, isIdle: false });
 }
 
-/** The kubelet reads `0644` as an octal number and `yes` as a boolean, as YAML 1.1 does, but leaves times and dates as text. */
-const KUBELET_SCALARS: ScalarTag[] = [
-  { tag: 'tag:yaml.org,2002:int', default: true, test: /^0[0-7]+$/, resolve: (text) => Number.parseInt(text, 8) },
-  { tag: 'tag:yaml.org,2002:bool', default: true, test: /^(?:[Yy](?:es)?|YES|[Oo]n|ON)$/, resolve: () => true },
-  { tag: 'tag:yaml.org,2002:bool', default: true, test: /^(?:[Nn]o?|NO|[Oo]ff|OFF)$/, resolve: () => false },
-];
-
 /** Parses the first YAML document of a manifest, as the kubelet does. Returns undefined for a file that the kubelet would also skip. */
-export function parseManifest(text: string): unknown {
+export function parseManifest(text: string, scalars: readonly ScalarTag[] = []): unknown {
   try {
     const document = parseDocument(text, {
       uniqueKeys: false,
       merge: true,
       logLevel: 'silent',
-      customTags: (tags) => [...KUBELET_SCALARS, ...tags],
+      customTags: (tags) => [...scalars, ...tags],
     });
     return document.errors.length === 0 ? document.toJS() : undefined;
   } catch {
