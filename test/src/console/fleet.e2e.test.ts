@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import type { ClusterDetails, Fleet, Timeline } from '@etcd-ops/http-api';
+import type { ClusterDetails, Fleet, FleetTasks, Timeline } from '@etcd-ops/http-api';
 import {
   skipFor,
   eventually,
@@ -390,6 +390,31 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.route(/\/v1\/tasks\?/, (route) => route.fulfill({ json: { asOf: at, tasks, more: 0 } }));
     await tab(page, 'Tasks').click();
     await page.getByRole('heading', { level: 1, name: 'No tasks running, 1 failed' }).waitFor();
+  });
+
+  test('the capped lists of tasks and of affected clusters offer the rest', async () => {
+    const fleet = await ui.ask<Fleet>('fleet');
+    const gone = fleet.clusters.find(({ name }) => name === 'gone')!;
+    const texts = { message: 'The store is down.', advice: 'Check it:', command: ['etcd-ops', 'check'], manual: '' };
+    const problems = [{ ...texts, id: 'not-stored', severity: 'critical', group: { key: 'store', isOneCause: true } }];
+    const clusters = Array.from({ length: 15 }, (_, index) => ({ ...gone, name: `c${index}`, problems }));
+    const page = await open({ viewport: { width: 390, height: 800 } });
+    await page.route(/\/v1\/fleet\?/, (route) => route.fulfill({ json: { ...fleet, problems: [], clusters } }));
+    await page.getByRole('button', { name: 'Show 3 more' }).click();
+    await expect.poll(() => page.locator('.affected a').count()).toBe(15);
+
+    await eventually(async () => (await ui.ask<FleetTasks>('tasks?limit=1')).more > 0, WAIT);
+    await page.route(/\/v1\/tasks\?limit=300$/, (route) =>
+      route.continue({ url: route.request().url().replace(/300$/, '1') }),
+    );
+    await tab(page, 'Tasks').click();
+    const rest = page.getByText(/more tasks? (?:is|are) not shown/);
+    await rest.waitFor();
+    expect(await page.getByRole('listitem').count()).toBe(1);
+    await checkPage(page, 'phone-more-tasks', { inOneTheme: true });
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await rest.waitFor({ state: 'detached' });
+    expect(await page.getByRole('listitem').count()).toBeGreaterThan(1);
   });
 
   test('speaks Chinese, is dark, and fits a phone', async () => {
