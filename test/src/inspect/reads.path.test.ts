@@ -34,6 +34,8 @@ describe('reading the past', skipFor(missingServers()), () => {
   test('history has each change of a key', async () => {
     const { stdout } = await history.repository.run(['history', '/config/colour', '--diff']);
     expect(stdout).toMatch(/\+ ?red\b.*\+ ?green\b.*\+ ?blue\b.*\+ ?black\b/s);
+    // Without its milliseconds, a time would select an earlier revision.
+    expect(stdout).toMatch(/\d\d:\d\d:\d\d\.\d{3}Z +put/);
   });
 
   test('diff names what changed between two moments', async () => {
