@@ -14,3 +14,7 @@ test('one byte that is no text leaves the rest of a name readable', () => {
   expect(lastNameOf(asBytes('jobs/a', 0x80))).toBe(String.raw`a\x80`);
   expect(readableKey(String.raw`plain\x41`)).toBe(String.raw`plain\x41`);
 });
+
+test('a space at either end of a key is marked', () => {
+  expect([' ', '/app/ ', ' a b'].map(readableKey)).toEqual(['⟨U+0020⟩', '/app/⟨U+0020⟩', '⟨U+0020⟩a b']);
+});

@@ -15,11 +15,16 @@ const ALL_BYTES = /^(?:\\x[0-9a-f]{2})+$/i;
 const CHARACTER = /[cd].[89ab].|e.(?:[89ab].){2}|f[0-4](?:[89ab].){3}|../gi;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** Formats a key for display. It marks a space at either end, so that `/app/ ` differs from `/app/`. */
+export function readableKey(key: string): string {
+  return readableKeyPart(key).replaceAll(/^ | $/g, markOf);
+}
+
 /**
- * Formats a key for display. If a key contains any byte that is not valid text, the API escapes all of its bytes, as in `\x2f`. This
+ * Formats a part of a key, so that it can be found in the formatted key. If a key contains any byte that is not valid text, the API escapes all of its bytes, as in `\x2f`. This
  * function turns the bytes that are valid text back into characters.
  */
-export function readableKey(key: string): string {
+export function readableKeyPart(key: string): string {
   const text = ALL_BYTES.test(key) ? key.replaceAll(/\\x/gi, '').replaceAll(CHARACTER, characterOf) : key;
   return readable(text)
     .replaceAll('\n', String.raw`\n`)

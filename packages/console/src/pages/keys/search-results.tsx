@@ -5,7 +5,7 @@ import { ask, isCompacted } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
-import { readable, readableKey } from './readable.ts';
+import { readable, readableKey, readableKeyPart } from './readable.ts';
 
 /** The search continues automatically until it has found this many keys. */
 const AUTO_FETCH_KEYS = 50;
@@ -83,7 +83,7 @@ export function SearchResults(props: {
 }
 
 function Marked({ text, wanted }: { text: string; wanted: string }): ReactNode {
-  const shown = readableKey(wanted);
+  const shown = readableKeyPart(wanted);
   const matchIndex = text.toLowerCase().indexOf(shown.toLowerCase());
   if (matchIndex === -1) return text;
   return (

@@ -1,5 +1,5 @@
 import type { Selection } from '@etcd-ops/http-api';
-import { readableKey } from './readable.ts';
+import { readableKeyPart } from './readable.ts';
 import type { TreeRow } from './tree-data.ts';
 
 /** The key, prefix or namespace that a URL selects in the key tree. */
@@ -46,12 +46,12 @@ export function folderTowards<Row extends { data: Pick<TreeRow, 'node' | 'select
   const folderOfNamespace = (name: string | undefined): Row | undefined =>
     rows.find(({ data: { select } }) => select !== undefined && 'namespace' in select && select.namespace === name);
   if ('namespace' in target) return folderOfNamespace(target.namespace);
-  const path = readableKey('key' in target ? target.key : target.prefix);
+  const path = readableKeyPart('key' in target ? target.key : target.prefix);
   // Prefer a folder whose prefix matches, then the folder of the key's namespace, and then that of the cluster-scoped objects.
   return (
     rows.findLast(
       ({ data: { select } }) =>
-        select !== undefined && 'prefix' in select && path.startsWith(readableKey(select.prefix)),
+        select !== undefined && 'prefix' in select && path.startsWith(readableKeyPart(select.prefix)),
     ) ??
     // The key of a namespaced object ends in `<namespace>/<name>`.
     folderOfNamespace(path.split('/').at(-2)) ??
