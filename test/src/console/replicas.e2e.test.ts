@@ -89,7 +89,7 @@ describe('two replicas of the console behind a load balancer', skipFor(missingSe
     await reader.getByText('marked-second').first().waitFor();
     const select = encodeURIComponent(JSON.stringify({ prefix: 'app/' }));
     await reader.goto(`${replicas.url}/#/rollback?cluster=${CLUSTER}&at=2@1&select=${select}`);
-    await reader.getByRole('heading', { name: /Roll/ }).first().waitFor();
+    await reader.getByRole('heading', { name: 'Roll the keys back with this command' }).waitFor();
     await reader.getByText('marked-first').first().waitFor({ state: 'attached' });
     await reader.goto(`${replicas.url}/#/watch?cluster=${CLUSTER}&prefix=jobs/`);
     await reader.getByText(/^Nothing has changed since revision/).waitFor();
@@ -130,6 +130,8 @@ describe('two replicas of the console behind a load balancer', skipFor(missingSe
     await filter('ada', '', '');
     const signIns = [expect.stringContaining('Done'), expect.stringContaining('Refused')];
     await eventually(async () => expect(await rows.allInnerTexts()).toEqual(signIns), WAIT);
+    await page.getByRole('button', { name: '中文' }).click();
+    await rows.getByText('用户名或密码错误').waitFor();
   });
 
   test('values leave every tab when the session ends, and unsaved text returns with the next sign-in', async () => {

@@ -171,6 +171,13 @@ describe('the console after a deletion', { ...skipFor(missingServers() ?? missin
     await page.getByRole('button', { name: 'Write the snapshot file' }).waitFor();
     await checkWidths(page, 'newer-than-download');
 
+    // The server writes a plan's warnings in the language of the request.
+    const planned = wizard.waitForRequest((request) => {
+      return request.url().includes('/restore-plan') && request.headers()['accept-language'] === 'zh';
+    });
+    await wizard.getByRole('button', { name: '中文' }).click();
+    await planned;
+    await wizard.getByRole('button', { name: 'English' }).click();
     await wizard.getByText(/^At least revision/).waitFor();
     await wizard.getByRole('button', { name: 'Restore one member' }).click();
     const bumped = await wizard.getByText(/^The revision was bumped to/).innerText();

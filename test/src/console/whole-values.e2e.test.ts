@@ -138,6 +138,9 @@ describe('the pages of a running cluster cut nothing silently', skipFor(missingS
     await page.locator('.notice.refused').getByText('The lease of a deleted key has ended').waitFor();
     expect(await keys.get('/config/session')).toBeUndefined();
     await checkViews(page, 'whole-undo');
+    await page.evaluate(SWITCH_LANGUAGE);
+    await page.locator('.notice').getByText('未撤销任何内容。').waitFor();
+    await page.evaluate(SWITCH_LANGUAGE);
     await button(page, 'Restore without the lease').click();
     await page.getByText('Undone: 1 key restored, without the lease').waitFor();
     expect(await keys.list('/config/session')).toMatchObject([{ value: 'open', lease: '0' }]);

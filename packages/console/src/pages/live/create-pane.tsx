@@ -5,7 +5,7 @@ import { Form } from '../parts/form.tsx';
 import { Editor } from './edit-pane.tsx';
 import { Field } from './field.tsx';
 import { LeaseFields, useNewLease } from './lease-fields.tsx';
-import { useLiveTexts } from './live-texts.ts';
+import { inBothLanguages, useLiveTexts } from './live-texts.ts';
 import type { Writes } from './use-writes.ts';
 
 export interface NewKey {
@@ -37,7 +37,10 @@ export function CreatePane(props: {
     if (leaseId === undefined) return;
     // An expected mod revision of 0 makes the write fail if the key exists.
     const change = { key, expect: 0, put: { text }, ...(leaseId === '' ? {} : { lease: leaseId }) };
-    const answer = await writes.write([change], texts.created(key));
+    const answer = await writes.write(
+      [change],
+      inBothLanguages(({ created }) => created(key)),
+    );
     if (answer?.outcome === 'done') {
       forgetUnsaved();
       props.onOpen(key);

@@ -8,7 +8,7 @@ import { Form } from '../parts/form.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
-import { useLiveTexts } from './live-texts.ts';
+import { inBothLanguages, useLiveTexts } from './live-texts.ts';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 import { useModal } from './use-modal.ts';
@@ -41,7 +41,10 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
     await run(async () => {
       const answer = await ask<LivePrefixDeleted>(livePath(cluster, '/prefix-deletions'), {}, { prefix, revision });
       if (answer.outcome === 'done') {
-        writes.wrote(answer.revision, { text: texts.deletedKeys(answer.keys, prefix), undo: answer.undo });
+        writes.wrote(answer.revision, {
+          text: inBothLanguages(({ deletedKeys }) => deletedKeys(answer.keys, prefix)),
+          undo: answer.undo,
+        });
         return close();
       }
       // The keys have changed since the `revision` at which they were counted, so nothing was deleted. The user must confirm the new count.

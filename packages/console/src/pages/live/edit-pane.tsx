@@ -9,7 +9,7 @@ import { Icon } from '../parts/icon.tsx';
 import { lazily } from '../parts/lazily.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { contentOf, isJson, putOf, type Content } from './edit-content.ts';
-import { useLiveTexts } from './live-texts.ts';
+import { inBothLanguages, useLiveTexts } from './live-texts.ts';
 import type { Writes } from './use-writes.ts';
 
 export const Editor = lazily(async () => (await import('./text-editor.tsx')).TextEditor);
@@ -41,7 +41,10 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   const canSave = put !== undefined && !hasConflict && !writes.isBusy && content.text !== savedText;
   const save = async (): Promise<void> => {
     if (!canSave) return;
-    const answer = await writes.write([{ key: name, expect: base?.modRevision ?? 0, put }], texts.saved(name));
+    const answer = await writes.write(
+      [{ key: name, expect: base?.modRevision ?? 0, put }],
+      inBothLanguages(({ saved }) => saved(name)),
+    );
     if (answer?.outcome === 'done') onEnd();
   };
   const { json } = base ?? {};

@@ -1,7 +1,7 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
 import { go, type ClusterRoute } from '../base/route.ts';
-import { useTexts } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { mayLeave } from '../base/unsaved.ts';
 import type { Browsing } from '../keys/browsing.ts';
 import { readable } from '../keys/readable.ts';
@@ -130,6 +130,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
 
 function NoticeBar({ writes }: { writes: Writes }): ReactNode {
   const texts = useLiveTexts();
+  const { language } = usePreferences();
   const { notice, error, isBusy } = writes;
   return (
     <>
@@ -137,7 +138,7 @@ function NoticeBar({ writes }: { writes: Writes }): ReactNode {
         {notice !== undefined && (
           <div className={notice.isRefusal === true ? 'notice refused' : 'notice'}>
             <Icon sign={notice.isRefusal === true ? 'warn' : 'check'} />
-            <p>{readable(notice.text)}</p>
+            <p>{readable(notice.text[language])}</p>
             {notice.undo.length > 0 && (
               <button type="button" className="button" disabled={isBusy} onClick={() => void writes.undo()}>
                 {notice.undo[0]!.isLeaseOptional === true ? texts.undoWithoutLease : texts.undo}

@@ -1,3 +1,4 @@
+import type { LocalizedText } from '@etcd-ops/texts';
 import { textsHook } from '../base/preferences.ts';
 import { count } from '../base/texts-en.ts';
 
@@ -199,5 +200,10 @@ const ZH: LiveTexts = {
   noHistory: 'etcd 中没有它的版本。',
   otherTimeline: '备份属于另一条时间线（例如集群被恢复之后），因此此处不列出其中的版本。',
 };
+
+/** Writes a text in both languages, so that it can be stored and still follow the user's language. */
+export function inBothLanguages(say: (texts: LiveTexts) => string): LocalizedText {
+  return { en: say(EN), zh: say(ZH) };
+}
 
 export const useLiveTexts = textsHook({ en: EN, zh: ZH });

@@ -20,7 +20,7 @@ import type { NewKey } from './create-pane.tsx';
 import { EditPane } from './edit-pane.tsx';
 import { LiveHistoryPane } from './live-history.tsx';
 import { NoWrites } from './no-writes.tsx';
-import { useLiveTexts } from './live-texts.ts';
+import { inBothLanguages, useLiveTexts } from './live-texts.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 import type { Writes } from './use-writes.ts';
 
@@ -148,11 +148,20 @@ function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, o
   const { value, owner } = data ?? {};
   const deleteKey = (modRevision: number): void => {
     // A change without `put` deletes the key, provided that it still has this mod revision.
-    void writes.write([{ key: name, expect: modRevision }], texts.deleted(name)).then((answer) => {
-      if (answer?.outcome === 'changed') {
-        writes.setNotice({ text: texts.changedSince(name), undo: [], isRefusal: true });
-      }
-    });
+    void writes
+      .write(
+        [{ key: name, expect: modRevision }],
+        inBothLanguages(({ deleted }) => deleted(name)),
+      )
+      .then((answer) => {
+        if (answer?.outcome === 'changed') {
+          writes.setNotice({
+            text: inBothLanguages(({ changedSince }) => changedSince(name)),
+            undo: [],
+            isRefusal: true,
+          });
+        }
+      });
   };
   return (
     <>

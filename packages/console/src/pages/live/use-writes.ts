@@ -1,4 +1,5 @@
 import type { LiveChange, LiveWriteAnswer } from '@etcd-ops/http-api';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { ApiProblem, ask } from '../base/api.ts';
@@ -6,11 +7,11 @@ import { useKept } from '../base/use-kept.ts';
 import { requestsOf } from './change-requests.ts';
 import { useActing } from './use-acting.ts';
 import { livePath, refreshLive } from './use-live.ts';
-import { useLiveTexts, type LiveTexts } from './live-texts.ts';
+import { inBothLanguages, type LiveTexts } from './live-texts.ts';
 
 /** What was written last, and how to undo it. */
 export interface Notice {
-  text: string;
+  text: LocalizedText;
   undo: readonly LiveChange[];
   /** Whether some or all of the changes were not written. */
   isRefusal?: boolean;
@@ -24,7 +25,7 @@ export interface Writes {
   /** Newest revision that this page wrote. */
   revision: number;
   /** Writes the changes if the keys are still as expected. After a failure, it returns undefined and sets `error`. */
-  write: (changes: readonly LiveChange[], text: string) => Promise<LiveWriteAnswer | undefined>;
+  write: (changes: readonly LiveChange[], text: LocalizedText) => Promise<LiveWriteAnswer | undefined>;
   /** Records a write that another component of the page has made. */
   wrote: (revision: number, notice: Notice) => void;
   undo: () => Promise<void>;
@@ -32,10 +33,9 @@ export interface Writes {
 
 /** Writes to the running cluster, and remembers the values that the last write replaced, so that it can be undone. */
 export function useWrites(cluster: string): Writes {
-  const texts = useLiveTexts();
   const queries = useQueryClient();
   // Keep a copy of the notice about the last write in the browser's history, so that the user can still undo that write after a reload.
-  const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
+  const [kept, setKept] = useKept<Notice | null>('last-write', null, undefined, cluster);
   const [notice, setShown] = useState(kept ?? undefined);
   const setNotice = (newNotice: Notice | undefined, keptUndo: Notice['undo'] = []): void => {
     setShown(newNotice);
@@ -76,8 +76,7 @@ export function useWrites(cluster: string): Writes {
           const isLeaseOptional = isLeaseEnded(answer.failure);
           const rest = (all: Notice['undo']): LiveChange[] =>
             all.slice(undoneCount).map((change) => (isLeaseOptional ? { ...change, isLeaseOptional } : change));
-          const progress = undoneCount === 0 ? texts.nothingUndone : texts.undoneSoFar(undoneCount, changes.length);
-          const text = isLeaseOptional ? texts.leaseEnded(progress) : progress;
+          const text = describeFailedUndo(changes.length, undoneCount, isLeaseOptional);
           wrote(newestRevision, { text, undo: rest(changes), isRefusal: true }, rest(kept?.undo ?? []));
           if (isLeaseOptional) return;
           throw answer.failure;
@@ -89,7 +88,8 @@ export function useWrites(cluster: string): Writes {
         keptRedo.push(...withoutValues(answer.undo, answer.revision));
       }
       const isRefusal = undoneCount < changes.length;
-      wrote(newestRevision, { text: describeUndo(changes, undoneCount, texts), undo: redo, isRefusal }, keptRedo);
+      const text = inBothLanguages((texts) => describeUndo(changes, undoneCount, texts));
+      wrote(newestRevision, { text, undo: redo, isRefusal }, keptRedo);
     });
   };
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };
@@ -97,6 +97,13 @@ export function useWrites(cluster: string): Writes {
 
 function isLeaseEnded(failure: unknown): boolean {
   return failure instanceof ApiProblem && failure.problem.code === 'LEASE_ENDED';
+}
+
+function describeFailedUndo(total: number, undoneCount: number, hasLeaseEnded: boolean): LocalizedText {
+  return inBothLanguages((texts) => {
+    const progress = undoneCount === 0 ? texts.nothingUndone : texts.undoneSoFar(undoneCount, total);
+    return hasLeaseEnded ? texts.leaseEnded(progress) : progress;
+  });
 }
 
 function describeUndo(changes: readonly LiveChange[], undoneCount: number, texts: LiveTexts): string {

@@ -2,7 +2,7 @@ import type { AuditPage as Page } from '@etcd-ops/http-api';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useEffect, useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { useTexts } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { go, useRoute, type Route } from '../base/route.ts';
 import { Field } from '../live/field.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -17,10 +17,11 @@ const AUTO_FETCH_ENTRIES = 20;
 export function AuditPage(): ReactNode {
   const texts = useAuditTexts();
   const common = useTexts();
+  const { language } = usePreferences();
   const route = useRoute();
   const filter = { user: route.user, cluster: route.of, key: route.key };
   const { data, error, refetch, hasNextPage, isFetching, fetchNextPage } = useInfiniteQuery({
-    queryKey: ['audit', filter],
+    queryKey: ['audit', language, filter],
     queryFn: async ({ pageParam: before }) => await ask<Page>('audit', { ...filter, before }),
     initialPageParam: undefined as number | undefined,
     getNextPageParam: ({ next }) => next,

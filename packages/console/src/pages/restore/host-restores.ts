@@ -7,6 +7,7 @@ import {
   type UseQueryResult,
 } from '@tanstack/react-query';
 import { ApiProblem, ask, clusterPath } from '../base/api.ts';
+import { usePreferences } from '../base/preferences.ts';
 import { useKept } from '../base/use-kept.ts';
 import {
   beginOnHosts,
@@ -40,8 +41,9 @@ export function useHostRestores(cluster: string, members: RestoreBody, isReady: 
   const [begun, setBegun] = useKept<Begun | undefined>('hosts', undefined, (kept) => kept && revived(kept));
   const request = buildHostRestoreRequest(members, pools);
   const send: Send = async (route, body) => await ask(clusterPath(cluster, route), {}, body);
+  const { language } = usePreferences();
   const plan = useQuery({
-    queryKey: ['host-restore-plan', cluster, JSON.stringify(request)],
+    queryKey: ['host-restore-plan', cluster, language, JSON.stringify(request)],
     queryFn: async () => await planOn(send, request),
     enabled: isReady,
     placeholderData: keepPreviousData,

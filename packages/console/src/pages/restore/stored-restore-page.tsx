@@ -2,6 +2,7 @@ import type { Moment, SnapshotPlan, Timeline } from '@etcd-ops/http-api';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
+import { usePreferences } from '../base/preferences.ts';
 import type { ClusterRoute } from '../base/route.ts';
 import { useKept } from '../base/use-kept.ts';
 import { Field } from '../live/field.tsx';
@@ -96,9 +97,10 @@ export function RestoreSummary(props: {
 }): ReactNode {
   const { cluster, shown, directories, isNewest } = props;
   const texts = useRestoreTexts();
+  const { language } = usePreferences();
   const at = `${shown.revision}@${shown.timeline}`;
   const { data, error, refetch } = useQuery({
-    queryKey: ['snapshot-plan', cluster, at],
+    queryKey: ['snapshot-plan', cluster, language, at],
     queryFn: async () => {
       // Store the plan together with its point in time. While a new plan loads, the old plan is then still shown with the matching command.
       return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'))) };

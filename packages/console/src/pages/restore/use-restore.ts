@@ -8,6 +8,7 @@ import {
 } from '@tanstack/react-query';
 import { useEffect } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
+import { usePreferences } from '../base/preferences.ts';
 import { useTimeline } from '../base/queries.ts';
 import { useKept } from '../base/use-kept.ts';
 
@@ -31,8 +32,9 @@ export interface Restore {
 export function useRestore(cluster: string, request: RestoreBody, isReady: boolean): Restore {
   const requestJson = JSON.stringify(request);
   const [begunRestores, setBegunRestores] = useKept<readonly BegunRestore[]>('restores', []);
+  const { language } = usePreferences();
   const plan = useQuery({
-    queryKey: ['restore-plan', cluster, requestJson],
+    queryKey: ['restore-plan', cluster, language, requestJson],
     queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, request),
     enabled: isReady,
     placeholderData: keepPreviousData,

@@ -138,7 +138,7 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
       </section>
       {plan !== undefined && (
         <aside aria-labelledby="deed-title">
-          <h2 id="deed-title">{canApplyHere ? texts.deed : common.commandTitle}</h2>
+          <h2 id="deed-title">{canApplyHere ? texts.deed : texts.commandTitle}</h2>
           {(plan.leased > 0 || leavesLeased) && (
             <label className="overwrite">
               <input type="checkbox" checked={leavesLeased} onChange={() => setLeavesLeased(!leavesLeased)} />

@@ -27,6 +27,7 @@ const EN = {
   leaveLeased: (value: number) => `Skip keys that have a lease${value === 0 ? '' : ` (${value.toLocaleString('en')})`}`,
   leaveLeasedWhy: 'Keys with a lease may be locks or sessions of running programs.',
   deed: 'Roll them back',
+  commandTitle: 'Roll the keys back with this command',
   guarded: {
     claims: 'PersistentVolumeClaims, and the data on their disks if the reclaim policy is Delete',
     volumes: 'PersistentVolumes, and the data on their disks if the reclaim policy is Delete',
@@ -70,6 +71,7 @@ const ZH: typeof EN = {
   leaveLeased: (value) => `不改动绑定租约的 key${value === 0 ? '' : `（${value.toLocaleString('zh')} 个）`}`,
   leaveLeasedWhy: '它们可能是运行中程序的锁或会话。',
   deed: '执行回滚',
+  commandTitle: '用此命令回滚',
   guarded: {
     claims: ' PVC；回收策略为 Delete 时磁盘上的数据也会删除',
     volumes: ' PV；回收策略为 Delete 时磁盘上的数据也会删除',
