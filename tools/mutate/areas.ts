@@ -318,12 +318,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
   rights: {
     files: inFolder(
       'services/gateway/src',
-      'access/grants access/signed-sessions http/guard http/rights http/routes http/live-routes http/undo-requests',
-      'http/sign-in-access http/link-access http/undelete-routes http/rollback-routes',
+      'access/grants access/signed-sessions http/guard http/route-access http/routes http/live-routes',
+      'http/undo-requests http/sign-in-access http/link-access http/undelete-routes http/rollback-routes',
     ),
     tests: [
       'services/gateway/src/access/{oidc-provider,signed-sessions}.test.ts',
-      'services/gateway/src/http/{every-route,gateway,link-access,provider-habits,rights,routes,sign-in-access,undelete-routes,undo-requests}.test.ts',
+      'services/gateway/src/http/{every-route,gateway,link-access,provider-habits,route-access,routes,sign-in-access,undelete-routes,undo-requests}.test.ts',
     ],
   },
   replay: {
