@@ -7,7 +7,7 @@ type Unlisted = NonNullable<AuditPage['actions'][number]['unlisted']>;
 const EN = {
   title: 'Audit log',
   stored:
-    'The audit log records who signed in, who saw a value and who made a change, in all consoles of this fleet. Entries are kept for 90 days, up to 32 MiB. The values themselves are never recorded.',
+    'The audit log records who signed in, who saw a value and who made a change, in all consoles of this daemon or fleet. Entries are kept for 90 days, up to 32 MiB. The values themselves are never recorded.',
   recent:
     'The audit log lists who has signed in, seen a value or made a change. It has the last 1,000 entries since this console started. The values themselves are never recorded.',
   nothing: 'Nothing is recorded yet.',
