@@ -149,7 +149,7 @@ export class LeaseAdmin {
 }
 
 /** Converts etcd's signed decimal lease id to unsigned hex. */
-function hexOf(id: string): string {
+export function hexOf(id: string): string {
   return BigInt.asUintN(64, BigInt(id)).toString(16);
 }
 

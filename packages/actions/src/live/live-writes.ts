@@ -12,7 +12,7 @@ import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import { LiveChangeError } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
-import { decimalOf } from './live-leases.ts';
+import { decimalOf, hexOf } from './live-leases.ts';
 
 const EXAMPLES_MAX = 5;
 /** The deletion of a prefix can be undone only up to this number of keys, because they must be written back in a few requests. */
@@ -199,7 +199,7 @@ function undoOf(
   const expect = put === undefined ? 0 : revision;
   // The key did not exist, so the undo is a deletion, which is a change without `put`.
   if (before === undefined || before === null) return { key, expect };
-  const previousLease = BigInt.asUintN(64, BigInt(before.lease)).toString(16);
+  const previousLease = hexOf(before.lease);
   return {
     key,
     expect,
