@@ -187,7 +187,7 @@ export class LocalReads implements Reads {
         const target = { kind: 'backup' as const, moment };
         const { result } = await planUndelete(request, { backups, target, memory, allowsEmpty: true });
         return {
-          ...summarizePlan(result, body),
+          ...summarizePlan(result, body, flags),
           comparedWith: { revision: moment.facts.revision, ...isoTime(moment.facts.observedMs) },
           command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
         };

@@ -56,7 +56,7 @@ async function askForUndelete(
     request,
     write,
   });
-  const { kubeTargets, ...result } = fields;
+  const { kubeTargets, advice: _advice, ...result } = fields;
   const returns = result.returns.map((entry) => ({ ...withObject(entry), orphaned: entry.orphaned ?? false }));
   return { ...plan, request, kubeTargets, result: { ...result, returns } };
 }

@@ -45,7 +45,8 @@ export { isPlanOutdated } from './confirm-plan.ts';
 export { isHarmless, missingKeys, undeleteFailure } from './missing-keys.ts';
 export { assertNoKubeTarget } from './relocate.ts';
 export type { UndoDialog, VolumeDialog } from './undo-preparation.ts';
-export { oldDiskSteps, pauseSteps, policySteps, type ManualStep } from './volumes/manual-steps.ts';
+export { kubeTargetFlags, releaseSteps } from './helm-releases.ts';
+export { oldDiskSteps, pauseSteps, policySteps, stepSentence, type ManualStep } from './volumes/manual-steps.ts';
 export { assertWritable } from './write-to-etcd.ts';
 export { hasVolumeWork, type VolumeReport } from './volumes/keep-volumes.ts';
 

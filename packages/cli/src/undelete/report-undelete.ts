@@ -2,6 +2,7 @@ import {
   isHarmless,
   keyNamer,
   oldDiskSteps,
+  releaseSteps,
   type ChosenMoment,
   type ReportedDeletion,
   type UndeleteResult,
@@ -125,6 +126,7 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
     stepLines(returns, report),
     guessedTtlLines(returns, report),
     ...guardParagraphs(result, report),
+    manualLines(releaseSteps(result, style.flags ?? []), report),
     [texts.total(returns.length, returns.length === 0 || style.showAll ? present : 0, leftOut.length)],
     // Some keys have been changed since the selected point in time, and are not reverted. The final report normally mentions them. If there
     // is nothing to write, no final report is printed, so they are mentioned here.

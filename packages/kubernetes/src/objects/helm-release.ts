@@ -12,7 +12,11 @@ export interface ReleaseRecord {
 }
 
 /** Returns the release and revision that a Helm release record stores, or undefined for any other object. */
-export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): ReleaseRecord | undefined {
+export function releaseRecordOf({
+  kind,
+  namespace,
+  name,
+}: Pick<ObjectLocation, 'kind' | 'namespace' | 'name'>): ReleaseRecord | undefined {
   const [, release, revision] = ((kind === 'Secret' || kind === 'ConfigMap') && RECORD_NAME.exec(name)) || [];
   return release === undefined ? undefined : { release: `${namespace}/${release}`, revision: Number(revision) };
 }

@@ -2,6 +2,7 @@ import { summarizePlan, undeleteRequestAt, type MomentRef, type Reads } from '@e
 import {
   applyUndelete,
   missingKeys,
+  kubeTargetFlags,
   planUndelete,
   undeleteCommand,
   type UndeleteContext,
@@ -112,7 +113,7 @@ async function planRequest(
     const { kubeTarget: _name, ...withoutTarget } = asked;
     const request = kubeTarget === undefined ? asked : withoutTarget;
     return {
-      ...summarizePlan(result, body),
+      ...summarizePlan(result, body, [...flags, ...kubeTargetFlags(request)]),
       // If the target is a Kubernetes API server, `revision` is undefined. Use the revision in the result instead.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),

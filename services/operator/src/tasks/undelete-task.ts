@@ -1,17 +1,19 @@
 import {
   applyUndelete,
+  kubeTargetFlags,
   oldDiskSteps,
   pauseSteps,
   planUndelete,
   policySteps,
+  releaseSteps,
   requestFields,
+  stepSentence,
   summarizeNeeds,
   undeleteFailure,
   type UndeleteRequest,
   type VolumeReport,
 } from '@etcd-ops/actions/undelete';
 import { sentWarningsOn } from '@etcd-ops/core';
-import { shellLine, shellSequence } from '@etcd-ops/texts';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
@@ -67,9 +69,7 @@ export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & Volu
         `${name} blocks the deletion of its namespace with the finalizer ${finalizers.join(', ')}.`,
     ),
     ...missingReferences.map((name) => `The restored objects refer to ${name}, which does not exist.`),
-    ...[...pauseSteps(result), ...oldDiskSteps(result, []), ...policySteps(result)].map(({ text, commands }) =>
-      `${text.en} ${shellSequence(commands.map(shellLine), ' ')}`.trim(),
-    ),
+    ...[...pauseSteps(result), ...oldDiskSteps(result, []), ...policySteps(result)].map(stepSentence),
   ];
 }
 
@@ -92,7 +92,11 @@ export const UNDELETE: LiveChange = {
       revision: result.revision,
       changes: [...volumeChanges(result), ...returns],
       leftOut,
-      warnings: [...sentWarningsOn(run.surface, moment), ...needWarnings(result)],
+      warnings: [
+        ...sentWarningsOn(run.surface, moment),
+        ...needWarnings(result),
+        ...releaseSteps(result, kubeTargetFlags(request)).map(stepSentence),
+      ],
       obstacle: obstacleOf(result),
       failure: undeleteFailure(result),
       written,

@@ -2,8 +2,11 @@ import { applyRollback, keysNotRolledBack, planRollback, type RollbackResult } f
 import {
   applyUndelete,
   flushedBackups,
+  kubeTargetFlags,
   missingKeys,
   planUndelete,
+  releaseSteps,
+  stepSentence,
   TargetCluster,
   type UndeleteProgress,
   type UndeleteResult,
@@ -56,7 +59,11 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
     : applyUndelete({ request, confirmation }, undoContext));
   // List the API servers that a request can name in `kubeTarget`. The keys may be written already, so a failure here is ignored.
   const kubeTargets = [...((await listKubeTargets(cluster, context.credentials).catch(() => undefined))?.keys() ?? [])];
+  const [advice] = releaseSteps(plan.result, ['--cluster-name', cluster, ...kubeTargetFlags(request)]).map(
+    stepSentence,
+  );
   const facts = {
+    ...(advice !== undefined && { advice }),
     ...(kubeTargets.length > 0 && { kubeTargets }),
     ...howToApply('undelete', message, plan.confirmation),
   };

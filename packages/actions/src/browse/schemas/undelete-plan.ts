@@ -116,7 +116,9 @@ export const undeleteSummarySchema = z.object({
   manualSteps: z
     .array(z.object({ text: z.object({ en: z.string(), zh: z.string() }), commands: z.array(z.array(z.string())) }))
     .exactOptional()
-    .describe('Manual steps: pause GitOps, check a disk, restore a reclaim policy, or switch back to an old disk'),
+    .describe(
+      'Manual steps: pause GitOps, check a disk, restore a reclaim policy, switch back to an old disk, or roll back a Helm release',
+    ),
   emptyClaims: z.array(z.string()).exactOptional().describe('Claims that do not get their data back'),
   kubeTargets: z.array(z.string()).exactOptional().describe('What `kubeTarget` may name'),
   notFound: z

@@ -1,6 +1,7 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
 import type { PlanRequest, UndeleteSummary } from '../schemas/undelete-plan.ts';
 import { compareValues } from '../../undelete/compare-values.ts';
+import { releaseSteps } from '../../undelete/helm-releases.ts';
 import { summarizeNeeds } from '../../undelete/summarize-needs.ts';
 import { keyNamer, type UndeleteResult } from '../../undelete/undelete-result.ts';
 import { summarizeVolumes } from './summarize-volumes.ts';
@@ -15,6 +16,7 @@ const DIFFERENT_MAX = 100;
 export function summarizePlan(
   result: UndeleteResult,
   { listsAll = false }: Pick<PlanRequest, 'listsAll'> = {},
+  flags: readonly string[] = [],
 ): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, otherCluster, notFound } = result;
   const nameOf = keyNamer(result);
@@ -34,10 +36,13 @@ export function summarizePlan(
     listsAll ? undefined : DIFFERENT_MAX,
   );
   const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
+  const volumes = summarizeVolumes(result, nameOf);
+  const manualSteps = [...(volumes.manualSteps ?? []), ...releaseSteps(result, flags)];
   return {
     ...counts(returns),
     ...(guessed.length === 0 ? {} : { guessedTtl: { keys: guessed.length, seconds: guessed[0]! } }),
-    ...summarizeVolumes(result, nameOf),
+    ...volumes,
+    ...(manualSteps.length > 0 && { manualSteps }),
     changed: changed.length,
     equal: present,
     comparison: compareValues(result),

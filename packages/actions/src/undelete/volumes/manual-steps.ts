@@ -6,7 +6,7 @@ import {
   returnCommands,
   type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
-import { inEachLanguage } from '@etcd-ops/texts';
+import { inEachLanguage, shellLine, shellSequence } from '@etcd-ops/texts';
 import { undeleteCommand } from '../undelete-command.ts';
 import type { VolumeReport } from './keep-volumes.ts';
 
@@ -14,6 +14,11 @@ import type { VolumeReport } from './keep-volumes.ts';
 export interface ManualStep {
   text: LocalizedText;
   commands: string[][];
+}
+
+/** Returns a step as one line of English, for replies and for the status of a task. */
+export function stepSentence({ text, commands }: ManualStep): string {
+  return `${text.en} ${shellSequence(commands.map(shellLine), ' ')}`.trim();
 }
 
 const RETAIN_PATCH = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });

@@ -136,6 +136,8 @@ export const undeleteAnswerSchema = z.object({
   note: z.string().exactOptional(),
   /** The `nats req` command that applies the plan. */
   command: z.string().exactOptional(),
+  /** Names `rollback --release` if the plan changes the records of a Helm release. */
+  advice: z.string().exactOptional(),
   /** The valid values of `kubeTarget` for this cluster. */
   kubeTargets: z.array(z.string()).exactOptional(),
   ...undeleteReportShape,
