@@ -97,9 +97,7 @@ export class Host implements AsyncDisposable {
   }
 
   async run(words: readonly string[]): Promise<CliResult> {
-    // A short command needs the hook only for a wrong clock, and loading it takes CPU time.
-    const env = this.clockOffsetMs === 0 ? { NODE_OPTIONS: COMMAND_VARIABLES.NODE_OPTIONS } : {};
-    return await this.start(words, { ...PATIENT_COMMAND, env }).result;
+    return await this.start(words, PATIENT_COMMAND).result;
   }
 
   start(words: readonly string[], options: CliOptions = {}): RunningCli {

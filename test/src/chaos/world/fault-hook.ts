@@ -1,29 +1,34 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import fsp, { type FileHandle } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
 import type { ProcessFaults } from './process-faults.ts';
 
 /**
- * Loaded into a service under test by `node --import`. Simulates wall clock jumps, a full disk and a slow disk, as set in the control file,
- * which is polled. The service itself is unchanged.
+ * Loaded into a service under test by `node --import`. Simulates wall clock jumps, a full disk and a slow disk, as set in the control file.
+ * The service itself is unchanged.
  */
 const path = process.env['ETCD_OPS_TEST_FAULTS'];
 const REREAD_MS = 50;
-let faults: ProcessFaults = { clockOffsetMs: 0, diskFull: [], diskDelayMs: 0 };
+let known: ProcessFaults = { clockOffsetMs: 0, diskFull: [], diskDelayMs: 0 };
+let readMs = -Infinity;
 
-function reread(): void {
+/** The file is read on demand, because a timer would keep waking each idle process of a drill. */
+function faults(): ProcessFaults {
+  if (performance.now() - readMs < REREAD_MS) return known;
+  readMs = performance.now();
   try {
-    faults = JSON.parse(readFileSync(path!, 'utf8')) as ProcessFaults;
+    if (existsSync(path!)) known = JSON.parse(readFileSync(path!, 'utf8')) as ProcessFaults;
   } catch {
-    // The file does not exist yet.
+    // The file is being written.
   }
+  return known;
 }
 
 function stepClock(): void {
   const RealDate = Date;
   const realNow = Date.now.bind(Date);
-  const now = (): number => realNow() + faults.clockOffsetMs;
+  const now = (): number => realNow() + faults().clockOffsetMs;
   RealDate.now = now;
   globalThis.Date = new Proxy(RealDate, {
     construct: (target, args: unknown[], newTarget) =>
@@ -35,8 +40,8 @@ function stepClock(): void {
 const handlePaths = new WeakMap<FileHandle, string>();
 
 async function beforeWrite(target: string | undefined): Promise<void> {
-  if (faults.diskDelayMs > 0) await new Promise((resolve) => setTimeout(resolve, faults.diskDelayMs));
-  if (target === undefined || !faults.diskFull.some((directory) => target.startsWith(directory))) return;
+  if (faults().diskDelayMs > 0) await new Promise((resolve) => setTimeout(resolve, faults().diskDelayMs));
+  if (target === undefined || !faults().diskFull.some((directory) => target.startsWith(directory))) return;
   throw Object.assign(new Error('ENOSPC: no space left on device, write'), {
     code: 'ENOSPC',
     errno: -28,
@@ -88,8 +93,6 @@ async function patchDisk(): Promise<void> {
 }
 
 if (path !== undefined) {
-  reread();
-  setInterval(reread, REREAD_MS).unref();
   stepClock();
   await patchDisk();
 }

@@ -163,6 +163,11 @@ describe('a report below critical', () => {
     expect(judge(without, 65, [report], sight)).toBe(`reports ${report.level} ${report.id} without a cause`);
   });
 
+  test('the step of a clock explains an unknown outcome, but a clock that stays wrong does not', () => {
+    const stale = 'reports unknown current without a cause';
+    expect([-5, 5, 100].map((second) => judge(wrongClock, second, [UNKNOWN]))).toEqual([stale, '', stale]);
+  });
+
   test('a workstation need not know the state of etcd, but must see the backups', () => {
     expect(judge(healthy, 0, [ETCD_UNKNOWN], WORKSTATION)).toBe('');
     expect(judge(healthy, 0, [ETCD_UNKNOWN])).toBe('reports unknown etcd without a cause');

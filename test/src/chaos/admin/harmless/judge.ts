@@ -171,6 +171,8 @@ function isJustified({ id, level, outcome }: Report, { alerts, lacks }: Sight, t
   if (level === 'blind') return lacks === 'store' && truth.isProcessDown;
   if (level === 'unknown' && lacks === 'etcd' && outcome !== 'current') return true;
   if (critical.length > 0 || truth.refusesUploads || (truth.isClockWrong && OF_CLOCKS.test(id))) return true;
+  // When a clock steps back, the times that were recorded just before lie in the future, and show nothing.
+  if (level === 'unknown' && truth.isClockWrong && truth.skewedMs <= UPLOAD_MS) return true;
   // A monitoring system pages for the exit code of `check`, so a daemon that restarts must fail no test.
   if (level === 'failure') return truth.isMemberDown || truth.storedRevision === 0;
   if (alerts !== undefined) return Math.max(truth.downMs, truth.behindMs) >= QUIET_MS;

@@ -7,6 +7,8 @@ import { deriveTruths, type Moment, type Truth } from './truth.ts';
 
 /** The pause between two questions to one observer. Each command takes CPU time from the services, so the pace drops between the acts. */
 export const PAUSE_MS = { act: 3_000, rest: 20_000 };
+/** A round starts at most one command in this time, which keeps its commands below a fifth of a core. */
+const COMMAND_PERIOD_MS = 8_000;
 const ANSWER_MS_MAX = 180_000;
 
 /** Keeps asking all observers, and records their answers together with the truth. */
@@ -85,13 +87,17 @@ export class Survey implements AsyncDisposable {
 
   async #keepAsking(observer: Observer): Promise<void> {
     while (!this.#isOver) {
-      await (observer.isCommand === true ? this.#commands.run(() => this.#ask(observer)) : this.#ask(observer));
+      await (observer.isCommand === true ? this.#askInTurn(observer) : this.#ask(observer));
       const untilMs = Date.now();
       // A probe rests, unless an act begins.
       const acts = this.#acts.length;
       const isResting = (): boolean => Date.now() - untilMs < this.#pauseMs;
       while (!this.#isOver && acts === this.#acts.length && isResting()) await delay(MOMENT_PERIOD_MS);
     }
+  }
+
+  async #askInTurn(observer: Observer): Promise<void> {
+    await this.#commands.run(() => Promise.all([this.#ask(observer), delay(this.#isOver ? 0 : COMMAND_PERIOD_MS)]));
   }
 
   async #ask(observer: Observer): Promise<void> {

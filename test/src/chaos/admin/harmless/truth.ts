@@ -38,6 +38,8 @@ export interface Truth extends Moment {
   brokenMs: number;
   /** For how long a process or a member has been down. A registration counts as a start. */
   downMs: number;
+  /** For how long a clock has been wrong. */
+  skewedMs: number;
   /** Backups were destroyed earlier. A new full snapshot does not bring their revisions back. */
   hasLoss: boolean;
 }
@@ -60,6 +62,7 @@ export function deriveTruths(moments: readonly Moment[]): Truth[] {
         unconfirmedMs: lasted(!now.hasWriter || now.refusesUploads, last?.unconfirmedMs),
         brokenMs: lasted(now.isChainBroken, last?.brokenMs),
         downMs: lasted(now.isProcessDown || now.isMemberDown || index === 0, last?.downMs),
+        skewedMs: lasted(now.isClockWrong, last?.skewedMs),
         hasLoss: now.isChainBroken || last?.hasLoss === true,
       };
       return last;
