@@ -7,8 +7,8 @@ import { readLease } from './read-lease.ts';
 const CLUSTER = 'prod';
 const STOPPED = { state: 'ended', graceMs: 120_000 } as const;
 
-/** Returns a repository with a standby, and the record of a daemon that was last renewed 200 s ago. */
-async function repository(dir: TempDir) {
+/** Returns a repository with a standby, and the record of a daemon that was last renewed 200 s ago, by the store's clock. */
+async function repository(dir: TempDir, storeAheadMs = 0) {
   const store = new LocalStore(dir.path);
   const renew = async (host: string, fields: Partial<WriterRecord>): Promise<string> => {
     const [writer, at] = [host.slice(-1).repeat(16), new Date().toISOString()];
@@ -18,7 +18,7 @@ async function repository(dir: TempDir) {
     await store.put(key, encodeWriter({ ...identity, ...usual, state: 'writes', ...fields }));
     return key;
   };
-  const longAgo = new Date(Date.now() - 200_000);
+  const longAgo = new Date(Date.now() + storeAheadMs - 200_000);
   await utimes(dir.file(await renew('cp1', {})), longAgo, longAgo);
   const standby = { version: 1, kind: 'standby', host: 'cp3', member: 'a1', ttlMs: 600_000 } as const;
   await renewStandby(store, CLUSTER, standby, new AbortController().signal);
@@ -46,4 +46,13 @@ test.for([
   const bucketFacts = () => Promise.resolve({ clockAheadMs: -seconds * 1_000, unreadable: [] });
   const { lease } = await readLease(Object.assign(store, { bucketFacts }), inventory, { clockAheadMs: 0 });
   expect(lease.state).toBe(state);
+});
+
+test('a slow clock does not make an expired lease look valid, and gets the records by its own time', async () => {
+  await using dir = tempDir();
+  const { store, inventory } = await repository(dir, 500_000);
+  const bucketFacts = () => Promise.resolve({ clockAheadMs: 500_000, unreadable: [] });
+  const { lease, writers } = await readLease(Object.assign(store, { bucketFacts }), inventory, { clockAheadMs: 0 });
+  expect(lease.state).toBe('expired');
+  expect(writers[0]!.modifiedAtMs).toBeLessThan(Date.now() - 199_000);
 });

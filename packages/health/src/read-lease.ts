@@ -6,6 +6,7 @@ import {
   type ListedWriter,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { isInFuture } from '@etcd-ops/texts';
 import { isUnattended, judgeLease, type Lease, type LeaseRecords } from './absent-daemon.ts';
 
 /** The largest clock skew that is corrected. S3 refuses requests beyond it, so a larger one is more likely the error of a proxy. */
@@ -22,6 +23,7 @@ type LeaseReading = LeaseRecords & { lease: Lease };
 /**
  * Reads a repository's lease, and the records from which it follows. A daemon may only seem to be missing, because a handover has outdated
  * the inventory's listing, or because this host's clock is fast. That result is therefore checked with a new listing and the store's clock.
+ * So is a record that is dated in the future, because it shows that this host's clock is slow.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readLease(
@@ -42,11 +44,14 @@ export async function readLease(
     return { writers: dated, standbys, lease: judgeLease({ writers, standbys }, nowMs) };
   };
   const first = await read(assumedAheadMs, inventory.writers ?? [], inventory.standbys ?? []);
+  const isSlow = first.writers.some(({ modifiedAtMs }) => isInFuture(modifiedAtMs, Date.now()));
+  const isDoubtful = isSlow || isUnattended(first.lease);
   // A copy has no writer records, and a past state of the bucket does not change.
-  if (!isUnattended(first.lease) || inventory.writers === undefined || store.asOfMs !== undefined) return first;
+  if (!isDoubtful || inventory.writers === undefined || store.asOfMs !== undefined) return first;
   const bucket = await store.bucketFacts?.(signal && { signal }).catch(() => undefined);
   // The store reports how far its own clock is ahead, so the sign is reversed.
   const measuredAheadMs = -(bucket?.clockAheadMs ?? 0);
-  const clockAheadMs = measuredAheadMs > SKEW_MS_MAX ? assumedAheadMs : Math.max(assumedAheadMs, measuredAheadMs);
+  const correctedMs = isSlow ? measuredAheadMs : Math.max(assumedAheadMs, measuredAheadMs);
+  const clockAheadMs = Math.abs(measuredAheadMs) > SKEW_MS_MAX ? assumedAheadMs : correctedMs;
   return await read(clockAheadMs, await listWriters(store, cluster, { signal }));
 }
