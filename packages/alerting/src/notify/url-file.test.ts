@@ -18,19 +18,9 @@ test.each([
   [`\n${HOOK}\nSEC1`, 3],
   [`${HOOK}\nour channel`, 2],
   [`${HOOK} ${HOOK}`, 1],
+  [HOOK.replace('t0', 't0\n'), 2],
 ])('refuses %j for line %i', (text, line) => {
   expect(() => parseUrlFile(text, 'hook')).toThrow(
     new RegExp(`^hook contains text other than the URL in line ${line}$`),
   );
-});
-
-test.each([
-  HOOK.replace('t0', 't0\n'),
-  HOOK.replace('//', '//\n').replace('&', '&\n\t'),
-  `"${HOOK.replace('?', '?\n')}"\n`,
-  `${HOOK}\n# earlier\nhttps://old.invalid`,
-])('reads the lines of %j as one URL, and warns of it', (text) => {
-  const warnings: string[] = [];
-  expect(parseUrlFile(text, 'hook', ({ en }) => warnings.push(en)).href).toBe(HOOK);
-  expect(warnings).toEqual([expect.stringContaining('hook has several lines')]);
 });

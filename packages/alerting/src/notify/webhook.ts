@@ -3,7 +3,6 @@ import {
   decodeLines,
   EtcdOpsError,
   monotonicMs,
-  orError,
   proxiedFetch,
   readBounded,
   readValue,
@@ -219,18 +218,6 @@ export async function readWebhook({
 
 export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' | 'urlFile'>): Promise<URL> {
   return url === undefined ? parseUrlFile(await readSettingsFile(urlFile!), urlFile!) : new URL(url);
-}
-
-/**
- * Returns a warning for each URL file in which the URL was wrapped over several lines. An unusable file is not reported here, but when a
- * delivery needs it.
- */
-export async function readUrlWarnings({ webhook, heartbeat }: Notifications): Promise<LocalizedText[]> {
-  const warnings: LocalizedText[] = [];
-  for (const path of [webhook?.urlFile, heartbeat?.urlFile].filter((file) => file !== undefined)) {
-    await orError(async () => parseUrlFile(await readSettingsFile(path), path, (warning) => warnings.push(warning)));
-  }
-  return warnings;
 }
 
 function parseHeaders(text: string, path: string): [string, string][] {

@@ -1,13 +1,7 @@
 import { resolve } from 'node:path';
 import { issueText } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
-import {
-  AmbiguousUrlError,
-  notificationsSchema,
-  readAddress,
-  readWebhook,
-  type Notifications,
-} from '@etcd-ops/alerting';
+import { notificationsSchema, readAddress, readWebhook, type Notifications } from '@etcd-ops/alerting';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 
 const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
@@ -23,13 +17,8 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
 /**
  * Builds the notification settings from the flags, or returns undefined if none is given. It reads the files that the flags refer to
  * immediately, so that a mistake is reported at startup and not at the first alert.
- * @param onAmbiguous If given, this callback is called, and no error is thrown, when a URL file has more text after the URL. Versions up to
- * 0.5 accepted such a file, and a daemon must still start after an upgrade.
  */
-export async function notificationsFromOptions(
-  options: NotifyOptions,
-  onAmbiguous?: (error: AmbiguousUrlError) => void,
-): Promise<Notifications | undefined> {
+export async function notificationsFromOptions(options: NotifyOptions): Promise<Notifications | undefined> {
   const absolutePath = (given: string | undefined): string | undefined => given && resolve(given);
   const webhook = definedFields({
     url: options.notifyUrl,
@@ -64,14 +53,8 @@ export async function notificationsFromOptions(
       }),
     );
   }
-  const throwUnlessTolerated = (failure: unknown): void => {
-    if (onAmbiguous === undefined || !(failure instanceof AmbiguousUrlError)) {
-      throw failure;
-    }
-    onAmbiguous(failure);
-  };
-  await (data.webhook && readWebhook(data.webhook).catch(throwUnlessTolerated));
-  await (data.heartbeat && readAddress(data.heartbeat).catch(throwUnlessTolerated));
+  await (data.webhook && readWebhook(data.webhook));
+  await (data.heartbeat && readAddress(data.heartbeat));
   return data;
 }
 

@@ -1,7 +1,6 @@
 import { readSummary } from '@etcd-ops/bus';
 import { readRecipients } from '@etcd-ops/core';
 import { createLogger, processEnvironment, type Metrics } from '@etcd-ops/service-kit';
-import { readUrlWarnings } from '@etcd-ops/alerting';
 import { terminalLanguage } from '@etcd-ops/texts';
 import {
   ALONE,
@@ -112,12 +111,7 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     return await v2Check;
   }
   // The rest of this function runs the daemon.
-  const notifications = await notificationsFromOptions(options, ({ message }) =>
-    logger.warn('notify-url-ambiguous', { reason: message }),
-  );
-  for (const { en: reason } of notifications === undefined ? [] : await readUrlWarnings(notifications)) {
-    logger.warn('notify-url-joined', { reason });
-  }
+  const notifications = await notificationsFromOptions(options);
   const etcdError = await checkEtcd(cluster);
   if (etcdError !== undefined) {
     logger.warn('etcd-unready', { error: etcdError });

@@ -1,19 +1,12 @@
 import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
 import { readFleetFile } from '@etcd-ops/daemon';
 import { ownText } from '@etcd-ops/texts';
-import {
-  eventsWanted,
-  hasReceiver,
-  readUrlWarnings,
-  sendTestNotification,
-  type Notifications,
-} from '@etcd-ops/alerting';
+import { eventsWanted, hasReceiver, sendTestNotification, type Notifications } from '@etcd-ops/alerting';
 import { schedulerSettings } from '@etcd-ops/scheduler';
 import { processEnvironment, systemClock } from '@etcd-ops/service-kit';
 import { noReceiver, notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { say } from '../output/say.ts';
 import type { NotifyCommandOptions } from './notify-flags.ts';
 
 const VARIABLE = 'ETCD_OPS_SCHEDULER_NOTIFICATIONS';
@@ -23,9 +16,6 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const settings = await settingsOf(options);
   if (settings === undefined) throw noReceiver();
-  for (const warning of await readUrlWarnings(settings)) {
-    say(warning);
-  }
   const channels = await sendTestNotification(settings, {
     clock: systemClock,
     signal: cancel.signal,

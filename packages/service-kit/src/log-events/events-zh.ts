@@ -82,8 +82,6 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'proof-full-failed': '一致性检查失败后，无法请求全量备份',
   'history-reopened': '正在重新打开任务历史',
   'notify-retried': '通知发送失败，稍后重试',
-  'notify-url-ambiguous': '接收方的 URL 文件有误，更正之前无法调用',
-  'notify-url-joined': '文件中的多行被合并为一个 URL',
   'notify-web-page': '接收方返回的是网页',
   'notify-dropped': '通知无法送达',
   'problems-unjudged': '无法判断问题，因此不会发送问题通知',

@@ -125,18 +125,6 @@ export const TASK_EVENTS = {
     'If you have upgraded etcd-ops, update the NATS permissions by running `nats-config` with the new version.',
     'delivery',
   ],
-  'notify-url-ambiguous': [
-    'warn',
-    'A receiver cannot be called until its file is corrected',
-    'Put exactly one URL in the file that holds the address of the notification receiver. The file is read again for each notification.',
-    'delivery',
-  ],
-  'notify-url-joined': [
-    'warn',
-    'Several lines of a file are read as one URL',
-    'Write the URL on a single line.',
-    'delivery',
-  ],
   'notify-web-page': [
     'warn',
     'A receiver answers with a web page',

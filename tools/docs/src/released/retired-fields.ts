@@ -6,9 +6,11 @@ export const RETIRED_FIELDS = [
   ...['backups-well', 'behind', 'lacks-newest', 'quota-unknown', 'unchecked'].map((value) => `verdict=${value}`),
 ];
 
-/** The records that only the services exchanged, and that every version treats as optional, with their debug event. */
+/** The records that only the services exchanged, and that every version treats as optional, and the log events of conditions that no longer occur. */
 export const RETIRED_RECORDS = [
   'message Owner lost startedAt',
   'message Capture start is gone',
   'log events lost start-not-recorded',
+  'log events lost notify-url-ambiguous',
+  'log events lost notify-url-joined',
 ];
