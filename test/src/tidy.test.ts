@@ -6,7 +6,7 @@ import { noImportsFormCycle } from './tidy/import-cycles.ts';
 import { importsOf } from './tidy/imports.ts';
 import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
 import { noPollStartsProcess } from './tidy/poll-rules.ts';
-import { quickTestsStartKnownPrograms } from './tidy/program-rules.ts';
+import { childrenSurviveHangUp, quickTestsStartKnownPrograms } from './tidy/program-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
   actionsUseNoTerminalOrHttp,
@@ -257,6 +257,18 @@ const rules: Readonly<Record<string, RuleCase>> = {
           'await expect.poll(() => b());',
         ),
       ],
+    ],
+  },
+  'every child survives a closed terminal if the command does': {
+    rule: childrenSurviveHangUp,
+    good: [
+      starting('packages/core/src/a.ts', 'spawnSync', "...likeNohup('id', [])"),
+      starting('packages/core/src/a.ts', 'spawn', 'program, { detached: ignoresHangUp() }'),
+      starting('packages/core/src/a.test.ts', 'spawn', 'program'),
+    ],
+    bad: [
+      [starting('packages/core/src/a.ts', 'spawn', "'ssh'")],
+      [starting('services/restorer/src/a.ts', 'const run = promisify(execFile); run', 'program')],
     ],
   },
   'no quick test starts a program that differs between systems': {

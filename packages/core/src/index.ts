@@ -138,6 +138,7 @@ export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';
 export { backoffMs, nextBackoffMs } from './base/backoff.ts';
 export { containerMemoryLimit } from './base/container-memory.ts';
 export { isInSecretFolder, secretFolderPrefix } from './disk/secret-folder.ts';
+export { ignoreHangUp, ignoresHangUp, likeNohup } from './base/hang-up.ts';
 export { isExecutable } from './base/is-executable.ts';
 export { isForbidden } from './base/is-forbidden.ts';
 export { isMissing } from './base/is-missing.ts';

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, systemFolderFor } from '@etcd-ops/core';
+import { EtcdOpsError, likeNohup, systemFolderFor } from '@etcd-ops/core';
 import { EtcdCluster, openEtcd3, type EtcdMember } from '@etcd-ops/etcd-client';
 import {
   QUIET_SCHEDULE,
@@ -138,7 +138,9 @@ export class Stage implements AsyncDisposable {
   async #start(plan: EtcdMemberPlan): Promise<RunningEtcd> {
     const version = this.etcdVersion === undefined ? {} : { version: this.etcdVersion };
     const etcd = this.#resources.use(
-      await startEtcd({ ...version, members: [plan], token: DEMO_TOKEN }).catch(rethrowMissingBinary),
+      await startEtcd({ ...version, members: [plan], token: DEMO_TOKEN, launch: likeNohup }).catch(
+        rethrowMissingBinary,
+      ),
     );
     const access = { endpoints: etcd.endpoints };
     const cluster = this.#resources.use(await EtcdCluster.connect(access));

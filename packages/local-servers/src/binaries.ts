@@ -34,6 +34,9 @@ export interface Binary {
 /** The oldest supported etcd. An older version, such as the one in Ubuntu 22.04, is treated as not installed. */
 const OLDEST_ETCD = '3.4.0';
 
+/** A closed terminal must not make a program look missing. Node's types omit this option for synchronous calls. */
+const OWN_SESSION = { detached: true };
+
 const binariesCache = new Map<string, Binary[]>();
 
 /** Returns `$ETCD_OPS_TOOLS_DIR`, or else the `.tools` directory of the source tree. */
@@ -123,6 +126,7 @@ function listDirectory(path: string): string[] {
 export function askVersion(name: BinaryName, path: string): string | undefined {
   try {
     const output = execFileSync(path, VERSION_ARGUMENTS[name], {
+      ...OWN_SESSION,
       encoding: 'utf8',
       env: { ...process.env, ETCDCTL_API: '3' },
       stdio: ['ignore', 'pipe', 'ignore'],

@@ -34,6 +34,8 @@ export function peerUrlOf({ peerPort }: EtcdMemberPlan, tls?: EtcdTls): string {
 export interface MemberSettings {
   plan: EtcdMemberPlan;
   binaryPath: string;
+  /** Changes the command that starts etcd, for example to run it through another program. */
+  launch?: ((path: string, args: string[]) => [string, string[]]) | undefined;
   version: string;
   initialCluster: string;
   token: string;
@@ -86,7 +88,8 @@ export class LocalEtcdMember {
     // Removes the ETCD_* environment variables, including ETCD_OPS_*. They are not meant for this etcd, and etcd would warn about each
     // variable that it does not know.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD')));
-    this.#process = await spawnGuarded(this.#settings.binaryPath, [...this.#arguments(), ...flags], { env });
+    const { binaryPath, launch = (...command) => command } = this.#settings;
+    this.#process = await spawnGuarded(...launch(binaryPath, [...this.#arguments(), ...flags]), { env });
   }
 
   /** Resolves when the member accepts requests and has a leader. If it exits or times out, the error includes the end of its log. */

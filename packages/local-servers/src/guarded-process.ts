@@ -6,7 +6,8 @@ const LOG_BYTES_MAX = 64 * 1024;
 
 /**
  * A watchdog script that keeps a list of server processes, which it updates from the input lines `add PID` and `del PID`. When this process
- * exits for any reason, the script's input ends, and the script kills the processes that are still in the list.
+ * exits for any reason, the script's input ends, and the script kills the processes that are still in the list. A negative PID is a
+ * process group.
  */
 const WATCHDOG_SCRIPT = `trap '' INT TERM HUP
 pids=' '
@@ -92,6 +93,29 @@ export async function spawnGuarded(
     },
     log: () => log,
   };
+}
+
+/**
+ * Binds a child that was spawned with `detached` to this process. Its process group is killed when this process exits for any reason, and
+ * `kill` signals the whole group, as Ctrl-C would. A child without a process group of its own is not affected.
+ */
+export function endWithThisProcess<Child extends ChildProcess>(child: Child): Child {
+  if (child.pid === undefined) return child;
+  const group = -child.pid;
+  const killChild = child.kill.bind(child);
+  guard('add', group);
+  child.kill = (signal) => {
+    try {
+      return process.kill(group, signal);
+    } catch {
+      return killChild(signal);
+    }
+  };
+  // After the exit, the system may reuse the ID.
+  return child.once('exit', () => {
+    guard('del', group);
+    child.kill = killChild;
+  });
 }
 
 /** Keeps the event loop running until `promise` settles, which is needed to wait for the exit of an unreferenced child process. */

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findBinaries, missingBinary, MissingBinaryError, newestBinary, type Binary } from './binaries.ts';
 import { runEtcdctl } from './etcdctl.ts';
-import { LocalEtcdMember, peerUrlOf, type EtcdMemberPlan, type EtcdTls } from './etcd-member.ts';
+import { LocalEtcdMember, peerUrlOf, type EtcdMemberPlan, type EtcdTls, type MemberSettings } from './etcd-member.ts';
 import { freePorts } from './free-port.ts';
 import { tempDir } from './temp-dir.ts';
 
@@ -13,7 +13,7 @@ const START_TRIES_MAX = 5;
  */
 const LONE_MEMBER_FLAGS = ['--heartbeat-interval=40', '--election-timeout=200'];
 
-export interface StartEtcdOptions {
+export interface StartEtcdOptions extends Pick<MemberSettings, 'launch'> {
   /** Path of an etcd binary; default: the newest that matches `version`. */
   binary?: string;
   version?: string;
@@ -135,6 +135,7 @@ function makeMembers(options: StartEtcdOptions, binary: Binary, plans: readonly 
       new LocalEtcdMember({
         plan,
         binaryPath: binary.path,
+        launch: options.launch,
         version: binary.version,
         initialCluster: initialClusterOf(plans, options.tls),
         token: options.token ?? 'etcd-ops-test',

@@ -50,3 +50,4 @@ export { withoutRoot } from './without-root.ts';
 export { distinctEtcdVersions, etcdReleases, etcdVersions, NIGHTLY_ONLY } from './server-versions.ts';
 export { COMMAND_VARIABLES, NO_METADATA_VARIABLES } from './isolation.ts';
 export { missingHostedStore, startHostedStore } from './hosted-stores/start-hosted-store.ts';
+export { isRunning, missingTerminal, openTerminal } from './open-terminal.ts';

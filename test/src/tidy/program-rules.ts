@@ -1,4 +1,4 @@
-import { isTypeScript } from './repository-files.ts';
+import { isTestFile, isTypeScript } from './repository-files.ts';
 import type { Rule } from './structure-rules.ts';
 
 /** The programs that quick tests may start. POSIX specifies the first three, and etcd-ops itself uses the others for scripts and locks. */
@@ -21,12 +21,28 @@ export const quickTestsStartKnownPrograms: Rule = (files) =>
         .map((program) => `${path} starts the system's ${program}; use a library, or make it a slow test`),
     );
 
+/**
+ * A child of the product must survive a closed terminal if the command does (`packages/core/src/base/hang-up.ts`). `local-servers` cannot
+ * import that rule, so its callers apply it.
+ */
+export const childrenSurviveHangUp: Rule = (files) =>
+  files
+    .filter(({ path }) => /^(?:packages|services)\/(?!local-servers\/).*\.ts$/.test(path) && !isTestFile(path))
+    .flatMap(({ path, text }) =>
+      // A signature such as `spawn(words: string[])` is not a call.
+      starts(text, String.raw`(?!\w+: )[^;]*`)
+        .filter((words) => !/^\.\.\.likeNohup\(|\bdetached: /.test(words))
+        .map(() => `${path} starts a child that a closed terminal would kill; use likeNohup`),
+    );
+
 function startedPrograms(text: string): string[] {
+  return starts(text, String.raw`['"\x60][\w./-]+`).map((quoted) => quoted.slice(1).replace(/^\/bin\//, ''));
+}
+
+/** Returns the beginning of the arguments of each call that starts a program, as far as the pattern matches. */
+function starts(text: string, pattern: string): string[] {
   if (!/child_process|spawnGuarded/.test(text)) return [];
   const aliases = [...text.matchAll(/const (\w+) = promisify\(exec/g)].map(([, name]) => name!);
-  const call = new RegExp(
-    String.raw`(?<![\w.])(?:${[...STARTERS, ...aliases].join('|')})\)?\(\s*['"\x60]([\w./-]+)`,
-    'g',
-  );
-  return [...text.matchAll(call)].map(([, path]) => path!.replace(/^\/bin\//, ''));
+  const call = new RegExp(String.raw`(?<![\w.])(?:${[...STARTERS, ...aliases].join('|')})\)?\(\s*(${pattern})`, 'g');
+  return [...text.matchAll(call)].map(([, words]) => words!);
 }

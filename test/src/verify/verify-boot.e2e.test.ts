@@ -1,7 +1,19 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { LocalStore, readProofs, type ProofOutcome } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/core/remedy';
-import { skipFor, distinctEtcdVersions, findBinary, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  distinctEtcdVersions,
+  eventually,
+  findBinary,
+  isRunning,
+  missingServers,
+  missingTerminal,
+  openTerminal,
+  programMain,
+  skipFor,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { runCli } from '../fixture/index.ts';
 
@@ -41,6 +53,37 @@ describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
     const { outcome } = (JSON.parse(stdout) as Report).proofs[0]!;
     expect(outcome).toMatchObject({ quotaBytes: 40_000_000, recovery: { etcdVersion: version, isChecked: true } });
     expect(await readdir(scratch.file('tmp'))).toEqual([]);
+  });
+
+  test('under nohup, a closed terminal stops no child, and Ctrl-C stops all', skipFor(missingTerminal()), async () => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd();
+    const repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    expect((await runCli(['snapshot', '--once', ...repository, '--endpoints', etcd.endpoint])).exitCode).toBe(0);
+    const check = `cat /proc/$PPID/task/*/children >pids; until [ -e go ]; do sleep 0.05; done; ${shellWord(findBinary('etcdctl')!)} get a`;
+    const verify = [
+      process.execPath,
+      programMain(),
+      'verify',
+      ...repository,
+      '--then',
+      check,
+      '--etcd-binary',
+      findBinary('etcd')!,
+    ];
+    await writeFile(scratch.file('verify'), `trap : INT; ${verify.map(shellWord).join(' ')}; echo $? >code`);
+    const numbersIn = (name: string): Promise<number[]> =>
+      eventually(async () => (await readFile(scratch.file(name), 'utf8')).match(/\d+/g)?.map(Number) ?? false);
+    for (const exitCode of [130, 0]) {
+      await Promise.all(['pids', 'code'].map((name) => writeFile(scratch.file(name), '')));
+      await using terminal = await openTerminal(scratch.path, { PATH: '/usr/bin:/bin', HOME: scratch.path });
+      terminal.type('nohup sh verify\n');
+      const children = await numbersIn('pids');
+      if (exitCode === 130) terminal.type('\u0003');
+      else await terminal.close().then(() => writeFile(scratch.file('go'), ''));
+      expect(await numbersIn('code'), await readFile(scratch.file('nohup.out'), 'utf8')).toEqual([exitCode]);
+      await eventually(() => !children.some(isRunning));
+    }
   });
 
   test('a failed check and a quota that is too small fail the proof, until a later one passes', async () => {

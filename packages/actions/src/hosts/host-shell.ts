@@ -1,7 +1,8 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Transform, type Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { cancelled, EtcdOpsError } from '@etcd-ops/core';
+import { cancelled, EtcdOpsError, ignoresHangUp } from '@etcd-ops/core';
+import { endWithThisProcess } from '@etcd-ops/local-servers';
 import { shellWord } from '@etcd-ops/texts';
 
 /** A shell that runs programs on a host, locally or over SSH. */
@@ -48,7 +49,12 @@ const SSH_FAILED = 255;
 
 /** Returns a shell that runs commands on this machine, with the permissions of this process. */
 export function localShell(): HostShell {
-  return { label: 'localhost', sudo: [], spawn: ([program, ...words]) => spawn(program!, words) };
+  return { label: 'localhost', sudo: [], spawn: ([program, ...words]) => spawnUnattended(program!, words) };
+}
+
+/** Starts a program that never prompts. It survives a closed terminal if this process does, even if it handles SIGHUP itself. */
+export function spawnUnattended(program: string, words: readonly string[]): ChildProcessWithoutNullStreams {
+  return endWithThisProcess(spawn(program, words, { detached: ignoresHangUp() }));
 }
 
 /** Returns shell code that sets these variables, with the values quoted. */

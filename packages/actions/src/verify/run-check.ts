@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cancelled } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import { endWithThisProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { pointedAtEtcd } from './etcd-variables.ts';
 
@@ -29,6 +30,7 @@ export async function runCheck(
   const env = { ...pointedAtEtcd(processEnvironment(), access), RESTORED_REVISION: String(revision) };
   // The command runs in its own process group, so that its children can be killed with it.
   const child = spawn('/bin/sh', ['-c', command], { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  endWithThisProcess(child);
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => onOutput?.(chunk));
   const closed = Promise.withResolvers<void>();
   child.once('close', () => closed.resolve());

@@ -2,7 +2,7 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
-import { SCRATCH_MEMBER, SpaceGuard } from '@etcd-ops/core';
+import { likeNohup, SCRATCH_MEMBER, SpaceGuard } from '@etcd-ops/core';
 
 /** etcd allocates two WAL files of 64 MB when it starts. */
 const WAL_BYTES = 128_000_000;
@@ -66,7 +66,6 @@ export async function spawnScratchEtcd(
   ];
   // No environment variables are inherited, because ETCD_CONFIG_FILE or ETCD_WAL_DIR could point to the files of the host's own member. The
   // variable below is required by etcd 3.4 on arm64, and is ignored elsewhere.
-  return await spawnGuarded(path, flags, {
-    env: { PATH: processEnvironment()['PATH'], ETCD_UNSUPPORTED_ARCH: process.arch },
-  });
+  const env = { PATH: processEnvironment()['PATH'], ETCD_UNSUPPORTED_ARCH: process.arch };
+  return await spawnGuarded(...likeNohup(path, flags), { env });
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Notification } from '@etcd-ops/bus';
-import { responseTimeout } from '@etcd-ops/core';
+import { likeNohup, responseTimeout } from '@etcd-ops/core';
 import { processEnvironment, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -37,7 +37,7 @@ async function runCommand(
 ): Promise<void> {
   const { PATH, HOME, LANG } = processEnvironment();
   const ended = Promise.withResolvers<void>();
-  const child = spawn(program!, args, {
+  const child = spawn(...likeNohup(program!, args), {
     stdio: ['pipe', 'ignore', 'ignore'],
     // The command gets only these environment variables, because the others may contain credentials of stores.
     env: { PATH, HOME, LANG },

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { processStart as coreProcessStart, UNKNOWN_START } from '@etcd-ops/core';
+import { likeNohup, processStart as coreProcessStart, UNKNOWN_START } from '@etcd-ops/core';
 
 const execFileAsync = promisify(execFile);
 
@@ -47,7 +47,7 @@ async function psField(pid: number, field: string): Promise<string | undefined> 
   // On Linux, a missing entry in /proc is conclusive.
   if (process.platform === 'linux') return undefined;
   try {
-    const { stdout } = await execFileAsync('ps', ['-o', field, '-p', String(pid)]);
+    const { stdout } = await execFileAsync(...likeNohup('ps', ['-o', field, '-p', String(pid)]));
     return stdout.trim() === '' ? undefined : stdout.trim();
   } catch {
     return undefined;

@@ -1,4 +1,4 @@
-import { EtcdOpsError, tryReadJson, UNKNOWN_START } from '@etcd-ops/core';
+import { EtcdOpsError, likeNohup, tryReadJson, UNKNOWN_START } from '@etcd-ops/core';
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
@@ -39,9 +39,10 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
  * If that program is not installed, only the lock file protects the directory.
  */
 function isFlockedByAnother(descriptor: number): boolean {
-  const { status, stderr } = spawnSync('flock', ['-n', '3'], {
+  const env = { PATH: '/usr/bin:/bin' };
+  const { status, stderr } = spawnSync(...likeNohup('flock', ['-n', '3'], env), {
     stdio: ['ignore', 'ignore', 'pipe', descriptor],
-    env: { PATH: '/usr/bin:/bin' },
+    env,
   });
   // flock(1) prints nothing if another process holds the lock, but prints an error on a file system without lock support.
   return status === 1 && stderr.length === 0;

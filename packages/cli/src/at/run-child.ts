@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { ignoresHangUp, likeNohup } from '@etcd-ops/core';
 import { say } from '../output/say.ts';
 import type { Launch } from './moment-shell.ts';
 
@@ -11,8 +12,9 @@ const [NOT_EXECUTABLE, NOT_FOUND, SIGNALLED] = [126, 127, 128];
 /** Runs a program on the terminal of this process, passes signals on to it, and returns its exit code. */
 export async function runChild({ words: [program = '', ...args], environment }: Launch): Promise<number> {
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
-  for (const signal of SIGNALS) process.on(signal, forward);
-  const child = spawn(program, args, { env: environment, stdio: 'inherit' });
+  const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !ignoresHangUp());
+  for (const signal of signals) process.on(signal, forward);
+  const child = spawn(...likeNohup(program, args, environment), { env: environment, stdio: 'inherit' });
   try {
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     return code ?? SIGNALLED + constants.signals[signal];
@@ -23,6 +25,6 @@ export async function runChild({ words: [program = '', ...args], environment }: 
     } else say({ en: `${program} cannot be started (${code})`, zh: `无法启动 ${program}（${code}）` });
     return code === 'ENOENT' ? NOT_FOUND : NOT_EXECUTABLE;
   } finally {
-    for (const signal of SIGNALS) process.off(signal, forward);
+    for (const signal of signals) process.off(signal, forward);
   }
 }

@@ -3,6 +3,8 @@ import { addAbortListener, once } from 'node:events';
 import { constants, existsSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { findNatsServer } from '@etcd-ops/bus';
+import { ignoresHangUp } from '@etcd-ops/core';
+import { endWithThisProcess } from '@etcd-ops/local-servers';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import { daemonEnvironment, LAUNCHER_VARIABLES } from './daemon-environment.ts';
 import type { InitContext } from './init-context.ts';
@@ -29,9 +31,11 @@ export async function runOwnCommand(words: readonly string[], plan: InitPlan, co
     service === undefined ? daemonEnvironment(plan, context) : await environmentAsService(service.uid, environment);
   const child = spawn(process.execPath, [process.argv[1]!, ...words, '--config', draft.path], {
     env,
+    detached: ignoresHangUp(),
     stdio: ['ignore', 'pipe', 'pipe'],
     ...(service && { uid: service.uid, gid: service.gid, cwd: SERVICE_FOLDERS.state }),
   });
+  endWithThisProcess(child);
   using _ = addAbortListener(signal, () => child.kill());
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (child.exitCode === 0) return;

@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events';
+import { ignoreHangUp } from '@etcd-ops/core';
 
 /** The error codes of a write whose reader has exited, as with a pipe that was closed early (`| head`) or a closed terminal. */
 const GONE_CODES: ReadonlySet<unknown> = new Set(['EPIPE', 'EIO', 'ENXIO', 'ECONNRESET', 'ERR_STREAM_DESTROYED']);
@@ -17,7 +18,7 @@ interface Program extends EventEmitter {
 /**
  * Keeps the program running when its output is closed. Write errors of a closed pipe or terminal are ignored, and do not affect the exit
  * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, this function makes the program
- * ignore SIGHUP. nohup alone cannot achieve that, because Node resets the handling of SIGHUP at startup.
+ * and its children ignore SIGHUP. nohup alone cannot achieve that, because Node resets the handling of SIGHUP at startup.
  */
 export function surviveClosedTerminal(program: Program): void {
   for (const output of [program.stdout, program.stderr]) {
@@ -26,6 +27,7 @@ export function surviveClosedTerminal(program: Program): void {
     });
   }
   const hasTerminal = program.stdout.isTTY === true || program.stderr.isTTY === true;
+  if (!hasTerminal) ignoreHangUp();
   let hungUp = false;
   program.on('SIGHUP', () => {
     if (hungUp || !hasTerminal) return;

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { likeNohup } from './hang-up.ts';
 
 /** The codes in /proc/<pid>/stat for a process that has exited: Z (zombie) and X (dead). */
 const EXITED_STATES = ['Z', 'X'];
@@ -102,6 +103,8 @@ let namespaceWithoutProc: string | undefined;
 function bootOfMac(): string {
   if (process.platform !== 'darwin') return '';
   const { spawnSync } = process.getBuiltinModule('node:child_process');
-  const { status, stdout } = spawnSync('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid'], { encoding: 'utf8' });
+  const { status, stdout } = spawnSync(...likeNohup('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid']), {
+    encoding: 'utf8',
+  });
   return status === 0 ? stdout.trim() : '';
 }

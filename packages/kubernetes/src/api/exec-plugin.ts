@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isatty } from 'node:tty';
-import { EtcdOpsError, readBounded, ResponseTimer, tryParseJson, type LocalizedText } from '@etcd-ops/core';
+import { EtcdOpsError, likeNohup, readBounded, ResponseTimer, tryParseJson, type LocalizedText } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
@@ -88,8 +88,9 @@ export class ExecPlugin {
     const { command, args, env, installHint = '' } = this.#exec;
     const { isAttended, environment, signal } = this.#options;
     const pluginEnvironment = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
-    const child = spawn(command, args, {
-      env: { ...environment, ...pluginEnvironment, KUBERNETES_EXEC_INFO: info },
+    const variables = { ...environment, ...pluginEnvironment, KUBERNETES_EXEC_INFO: info };
+    const child = spawn(...likeNohup(command, args, variables), {
+      env: variables,
       stdio: [interactive ? 'inherit' : 'ignore', 'pipe', isAttended ? 'inherit' : 'pipe'],
       ...(signal && { signal }),
     });

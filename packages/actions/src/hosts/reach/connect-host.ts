@@ -1,8 +1,8 @@
 import { execFile, spawn } from 'node:child_process';
 import { hostname, networkInterfaces } from 'node:os';
-import { isEtcdOpsError, makeScratch, orError, stretched } from '@etcd-ops/core';
+import { isEtcdOpsError, likeNohup, makeScratch, orError, stretched } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
-import { endScript, firstOutput, localShell, startScript, type HostShell } from '../host-shell.ts';
+import { endScript, firstOutput, localShell, spawnUnattended, startScript, type HostShell } from '../host-shell.ts';
 import { hasSameLogin, hostOfDestination } from './destinations.ts';
 import { Sudo, type AskSudoPassword } from './sudo.ts';
 
@@ -73,7 +73,7 @@ async function logIn(destination: string, template: string | undefined, signal: 
 async function openSsh(label: string, destination: string, given: readonly string[]): Promise<Connection> {
   await using opened = new AsyncDisposableStack();
   const { path } = opened.use(await makeScratch(SOCKET_FOLDER));
-  const shellWith = (...roleOptions: string[]): HostShell => {
+  const shellWith = (start: typeof spawnUnattended, ...roleOptions: string[]): HostShell => {
     const options = [...ownOptions(), `ControlPath=${path}/ssh`, ...roleOptions, ...given].flatMap((option) => [
       '-o',
       option,
@@ -81,21 +81,26 @@ async function openSsh(label: string, destination: string, given: readonly strin
     return {
       label,
       sudo: [],
-      spawn: (words) => spawn('ssh', ['-T', ...options, '--', destination, words.map(shellWord).join(' ')]),
+      spawn: (words) => start('ssh', ['-T', ...options, '--', destination, words.map(shellWord).join(' ')]),
     };
   };
-  // The master connection prints a line once it is up, and then lives until this process closes its standard input.
-  const master = startScript(shellWith('ControlMaster=yes'), 'echo; exec cat >/dev/null');
+  // The master connection prints a line once it is up, and then lives until this process closes its standard input. Only the master may
+  // prompt, so only it stays in the terminal. Its clients handle SIGHUP even under nohup (`mux_client_request_session` in OpenSSH's mux.c).
+  const inTerminal: typeof spawnUnattended = (program, words) => spawn(...likeNohup(program, words));
+  const master = startScript(shellWith(inTerminal, 'ControlMaster=yes'), 'echo; exec cat >/dev/null');
   opened.defer(() => endScript(master));
   await firstOutput(master);
   const kept = opened.move();
-  return { ...shellWith('ControlMaster=no', 'BatchMode=yes'), [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return {
+    ...shellWith(spawnUnattended, 'ControlMaster=no', 'BatchMode=yes'),
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
 }
 
 /** Returns the output of `ssh -G`. Errors are ignored, because the connection that follows fails too and reports the cause. */
 function readSshSettings(destination: string, signal: AbortSignal): Promise<string> {
   return new Promise((resolve) => {
-    execFile('ssh', ['-G', '--', destination], { signal }, (_, output) => resolve(output));
+    execFile(...likeNohup('ssh', ['-G', '--', destination]), { signal }, (_, output) => resolve(output));
   });
 }
 

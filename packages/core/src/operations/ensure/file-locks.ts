@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { likeNohup } from '../../base/hang-up.ts';
 import { responseTimeout } from '../../base/response-timer.ts';
 
 /** The exit code with which a lock test reports that another process holds the lock. */
@@ -133,7 +134,7 @@ async function isLocked(path: string): Promise<boolean | undefined> {
   const { execFile } = await import('node:child_process');
   for (const [program, argsFor] of Object.entries(TEST_COMMANDS)) {
     const code = await new Promise((resolve) => {
-      execFile(program, argsFor(path), { signal: responseTimeout(TEST_TIMEOUT_MS) }, (error) =>
+      execFile(...likeNohup(program, argsFor(path)), { signal: responseTimeout(TEST_TIMEOUT_MS) }, (error) =>
         resolve(error === null ? 0 : error.code),
       );
     });

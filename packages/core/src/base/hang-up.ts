@@ -1,0 +1,38 @@
+// When a terminal closes, the shell sends SIGHUP to the whole process group of a command. Every child process must survive this if the
+// command does. Node resets the signal handling of each child, so a child does not inherit the effect of nohup.
+//
+// - A child is normally started through `likeNohup`. It stays in the process group, so it can prompt in the terminal and receives Ctrl-C.
+// - Node, sudo and ssh on a shared connection handle SIGHUP even under nohup. They are started with `detached: ignoresHangUp()`, and are
+//   passed to `endWithThisProcess`, because no signal of the terminal reaches them.
+import { delimiter, join } from 'node:path';
+import { isExecutable } from './is-executable.ts';
+
+/** The search path of a child without PATH, as in execvp(3). */
+const DEFAULT_PATH = '/usr/bin:/bin';
+
+let isIgnored = false;
+
+/** Records that this process keeps running after SIGHUP, so that its children must, too. */
+export function ignoreHangUp(): void {
+  isIgnored = true;
+}
+
+export function ignoresHangUp(): boolean {
+  return isIgnored;
+}
+
+/**
+ * Returns the program and arguments to spawn, so that the child ignores SIGHUP if this process does. The shell replaces itself with the
+ * program, so the pid and the exit status are the program's. `env` is the child's environment.
+ */
+export function likeNohup(
+  program: string,
+  args: readonly string[],
+  // oxlint-disable-next-line node/no-process-env -- A child inherits this environment by default.
+  env: Readonly<NodeJS.ProcessEnv> = process.env,
+): [program: string, args: string[]] {
+  const folders = program.includes('/') ? [''] : (env['PATH'] ?? DEFAULT_PATH).split(delimiter);
+  // A program that cannot be run is spawned directly, so that the caller gets ENOENT or EACCES instead of the shell's exit code.
+  if (!isIgnored || !folders.some((folder) => isExecutable(join(folder, program)))) return [program, [...args]];
+  return ['/bin/sh', ['-c', 'trap "" HUP; exec "$@"', 'sh', program, ...args]];
+}
