@@ -34,6 +34,7 @@ class Site {
   #writer: { name: string; polls: number; since: string } | undefined;
   #nowMs = START_MS;
   #stored = 1;
+  #uploadedMs = 0;
 
   constructor(random: Random) {
     this.#random = random;
@@ -57,6 +58,10 @@ class Site {
         event !== 'pause' && this.#boot(host.clock),
       );
     }
+  }
+
+  upload(): void {
+    this.#uploadedMs = this.#nowMs;
   }
 
   /** Ends the active daemon, and lets no other one start. */
@@ -114,7 +119,10 @@ class Site {
       stat: async (key: string) => this.#objects.get(key),
     };
     const writers = new WriterPoll('prod', async () => store as unknown as ObjectStore, clock);
-    const observer = new StandbyObserver({ name: 'prod' } as ClusterSpec, writers, clock, SOUND_ETCD);
+    const observer = new StandbyObserver({ name: 'prod' } as ClusterSpec, writers, clock, {
+      ...SOUND_ETCD,
+      lastUploadMs: async () => this.#uploadedMs,
+    });
     return { writers, observer, divergence: new DivergenceCheck() };
   }
 
@@ -156,6 +164,17 @@ test('after any sequence of harmless events, one daemon writes, none is fenced, 
 test('standbys page if none of them can take over', async () => {
   const site = new Site(new Random(1));
   await site.poll();
+  site.losePower();
+  for (let polls = 0; polls < 26; polls++) await site.poll();
+  expect(site.findings).not.toContainEqual(expect.stringContaining('pages'));
+  for (let polls = 0; polls < 3; polls++) await site.poll();
+  expect(site.findings).toContain('b pages: no-daemon');
+});
+
+test('standbys count from the last upload, if that has followed the last renewal', async () => {
+  const site = new Site(new Random(1));
+  for (let polls = 0; polls < POLLS_PER_RENEWAL; polls++) await site.poll();
+  site.upload();
   site.losePower();
   for (let polls = 0; polls < 26; polls++) await site.poll();
   expect(site.findings).not.toContainEqual(expect.stringContaining('pages'));

@@ -7,7 +7,17 @@ import {
 } from '@etcd-ops/health/members';
 import { findProblems, OUTAGE_IDS, summarizeLease, type HealthProblem } from '@etcd-ops/health';
 import { failureOf, type ClusterSpec, type LeaseFacts } from '@etcd-ops/bus';
-import { lastWriter, monotonicMs, renewalDueMs, responseTimeout, type Clock, type WriterEntry } from '@etcd-ops/core';
+import {
+  lastWriter,
+  monotonicMs,
+  readInventory,
+  renewalDueMs,
+  responseTimeout,
+  withFreshEnd,
+  type Clock,
+  type ObjectStore,
+  type WriterEntry,
+} from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { Survey } from '@etcd-ops/alerting';
@@ -15,6 +25,8 @@ import type { WriterPoll } from '@etcd-ops/writer';
 
 /** How often a standby reads the daemons' leases in the store. A clean stop of the active daemon is noticed within this time. */
 const READ_EVERY_MS = 20_000;
+/** After this time without a renewal, a standby looks for later uploads. It is shorter than the limit at which it would page. */
+const LIST_AFTER_MS = 210_000;
 const PROBE_EVERY_MS = 10_000;
 const TIMEOUT_MS = 5_000;
 /** How long a failover may take after a crash, counted from the first time that the active daemon failed to renew its lease. */
@@ -28,16 +40,18 @@ export class StandbyObserver {
   readonly #spec: ClusterSpec;
   readonly #writers: WriterPoll;
   readonly #clock: Clock;
-  readonly #etcd;
+  readonly #probes;
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
   /** Since when no daemon has been backing up the cluster, or undefined while one is. */
   #unattendedSinceMs: number | undefined;
   #entries: readonly WriterEntry[] = [];
   #renewalSeenMs = 0;
+  /** When the store received the newest delta, by its own clock, and when that is read again. */
+  readonly #upload = { atMs: 0, dueMs: -Infinity };
 
-  constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, etcd = { assess, lacksLeader }) {
-    this.#etcd = etcd;
+  constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock, probes = { assess, lacksLeader, lastUploadMs }) {
+    this.#probes = probes;
     this.#spec = spec;
     this.#writers = writers;
     this.#clock = clock;
@@ -69,7 +83,7 @@ export class StandbyObserver {
       return { clusters: new Map(this.#hasNoQuorum ? [[name, { found: lost }]] : []), problems: [], extent: 'standby' };
     }
     // No daemon is active, so this standby reports the state of etcd and of the store itself.
-    const members = await this.#etcd.assess(this.#spec);
+    const [members] = await Promise.all([this.#probes.assess(this.#spec), this.#readLastUpload()]);
     const { refusal } = this.#writers;
     if (refusal !== undefined) {
       found.push({ id: 'not-stored', facts: { failure: { of: 'delta', ...failureOf(refusal) } } });
@@ -96,22 +110,38 @@ export class StandbyObserver {
     if (!this.#hasNoQuorum) {
       if (nowMs < this.#probeDueMs) return [];
       this.#probeDueMs = nowMs + PROBE_EVERY_MS;
-      if (!(await this.#etcd.lacksLeader(this.#spec).catch(() => false))) return [];
+      if (!(await this.#probes.lacksLeader(this.#spec).catch(() => false))) return [];
     }
     // Report only a confirmed loss of quorum. If this host's member is merely partitioned from the others, the loss is not confirmed, and
     // no alert is sent while another daemon is active.
-    return findProblems({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
+    return findProblems({ members: await this.#probes.assess(this.#spec) }, { nowMs: this.#clock.now() }).filter(
       ({ id }) => id === 'no-quorum',
     );
   }
 
   /**
    * Summarises the lease, which counts as renewed when this standby first saw its newest record. A host with a wrong clock, or one that was
-   * suspended, would otherwise page for a lease that has just been renewed.
+   * suspended, would otherwise page for a lease that has just been renewed. A writer has also run until its last upload, which may be
+   * a whole renewal later.
    */
   #lease(): LeaseFacts {
     const renewedMs = this.#clock.now() - (monotonicMs(this.#clock) - this.#renewalSeenMs);
-    return summarizeLease(this.#entries, renewedMs - (lastWriter(this.#entries)?.modifiedAtMs ?? renewedMs));
+    const aheadMs = renewedMs - (lastWriter(this.#entries)?.modifiedAtMs ?? renewedMs);
+    const lease = summarizeLease(this.#entries, aheadMs);
+    const uploadedMs = Math.min(this.#clock.now(), this.#upload.atMs + aheadMs);
+    const hasUploadedSince = uploadedMs > Date.parse(lease.renewedAt ?? '');
+    return hasUploadedSince ? { ...lease, renewedAt: new Date(uploadedMs).toISOString() } : lease;
+  }
+
+  /** An ordinary failover ends before a page could be due, so the backups are listed only after a longer time without a daemon. */
+  async #readLastUpload(): Promise<void> {
+    const nowMs = monotonicMs(this.#clock);
+    if (nowMs - this.#renewalSeenMs < LIST_AFTER_MS || nowMs < this.#upload.dueMs) return;
+    this.#upload.dueMs = nowMs + READ_EVERY_MS;
+    this.#upload.atMs = await this.#writers
+      .openStore()
+      .then((store) => this.#probes.lastUploadMs(store, this.#spec.name))
+      .catch(() => this.#upload.atMs);
   }
 
   async #readWriters(): Promise<void> {
@@ -147,4 +177,10 @@ export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<As
 async function lacksLeader(spec: ClusterSpec): Promise<boolean> {
   using member = new EtcdMember(spec.endpoints.at(-1)!, etcdAccess(spec));
   return (await member.status({ timeoutMs: TIMEOUT_MS })).leaderId === 0n;
+}
+
+async function lastUploadMs(store: ObjectStore, cluster: string): Promise<number> {
+  const signal = responseTimeout(TIMEOUT_MS);
+  const { timelines } = await readInventory(await withFreshEnd(store, cluster, signal), cluster, { signal });
+  return timelines.at(-1)?.deltas.at(-1)?.modifiedAtMs ?? 0;
 }
