@@ -48,6 +48,7 @@ function momentsOf(story: Story): Moment[] {
     ackedMs: second * 1_000,
     storedRevision: second,
     isChainBroken: false,
+    hasCutFull: false,
     hasWriter: true,
     hasSender: true,
     isProcessDown: false,
@@ -82,6 +83,7 @@ describe('a critical report', () => {
     ['an etcd that takes no writes', outage(), NO_QUORUM, 20, 25],
     ['a broken chain', broken(30), DAMAGED, -5, 0],
     ['a chain that was repaired', broken(30), DAMAGED, 105, 95],
+    ['a damaged backup that was deleted', lasting(300, { hasCutFull: true }), DAMAGED, 400, 290],
     ['lost revisions', broken(30), GAP, -5, 500],
     ['backups that have caught up', stalled(260), CRITICAL, 335, 325],
   ])('about %s is false at one time, and true at another', ([, story, report, falseAt, trueAt]) => {

@@ -16,7 +16,7 @@ function storeOf(keys: string[]) {
 }
 
 test('a cluster without a first backup has no broken chain', () => {
-  expect(storeOf([FULL]).chain.read()).toEqual({ storedRevision: 0, isChainBroken: false });
+  expect(storeOf([FULL]).chain.read()).toEqual({ storedRevision: 0, isChainBroken: false, hasCutFull: false });
 });
 
 test.for<[string, (sizes: Map<string, number>) => unknown]>([
@@ -26,9 +26,9 @@ test.for<[string, (sizes: Map<string, number>) => unknown]>([
   ['a cut full snapshot', (sizes) => sizes.set(FULL, 50)],
 ])('%s breaks the chain until the next full snapshot', ([, damage]) => {
   const { sizes, chain } = storeOf([FULL, MANIFEST, DELTA, ...OTHERS]);
-  expect(chain.read()).toEqual({ storedRevision: 20, isChainBroken: false });
+  expect(chain.read()).toEqual({ storedRevision: 20, isChainBroken: false, hasCutFull: false });
   damage(sizes);
   expect(chain.read().isChainBroken).toBe(true);
   sizes.set('prod/t1/full/21-4.db', 70).set('prod/t1/full/21-4.db.json', 1);
-  expect(chain.read()).toEqual({ storedRevision: 21, isChainBroken: false });
+  expect(chain.read()).toEqual({ storedRevision: 21, isChainBroken: false, hasCutFull: sizes.get(FULL) === 50 });
 });

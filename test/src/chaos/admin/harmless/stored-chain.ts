@@ -13,6 +13,8 @@ export interface Stored {
   storedRevision: number;
   /** The newest full snapshot is missing or cut, or a delta after it is missing. */
   isChainBroken: boolean;
+  /** The store still has a full snapshot that was cut, although a newer one may have repaired the chain. */
+  hasCutFull: boolean;
 }
 
 /** Reads what a bucket holds of one cluster, without any code of the product. */
@@ -29,15 +31,16 @@ export class StoredChain {
 
   read(): Stored {
     const keys = this.#bucket.keys().filter((key) => key.startsWith(`${this.#cluster}/`));
+    const hasCutFull = keys.some((key) => this.#sizes.has(key) && !this.#isIntact(key));
     const manifest = keys.findLast((key) => MANIFEST.test(key));
-    if (manifest === undefined) return { storedRevision: 0, isChainBroken: this.#sizes.size > 0 };
+    if (manifest === undefined) return { storedRevision: 0, isChainBroken: this.#sizes.size > 0, hasCutFull };
     let storedRevision = Number(MANIFEST.exec(manifest)![1]);
     let isChainBroken = !this.#isIntact(manifest.replace(/\.json$/, ''));
     for (const [, first, last] of keys.map((key) => DELTA.exec(key)).filter((match) => match !== null)) {
       isChainBroken ||= Number(first) > storedRevision + 1;
       storedRevision = Math.max(storedRevision, Number(last));
     }
-    return { storedRevision, isChainBroken };
+    return { storedRevision, isChainBroken, hasCutFull };
   }
 
   #isIntact(key: string): boolean {

@@ -80,7 +80,7 @@ export function mayBeCritical(truth: Truth): OutcomeId[] {
     ackedRevision <= storedRevision && Math.max(unconfirmedMs, outageMs) > LIMIT_MS - RENEWAL_MS - UPLOAD_MS;
   return trueOutcomes({
     current: behindMs > LIMIT_MS - UPLOAD_MS || isIdleAndUnconfirmed,
-    restorable: truth.isChainBroken,
+    restorable: truth.isChainBroken || truth.hasCutFull,
     etcd: outageMs >= OUTAGE_MS,
     intact: truth.hasLoss,
   });
