@@ -4,9 +4,10 @@ import { join } from 'node:path';
 /**
  * Writes packages/kubernetes/src/objects/types.json: the fields of all kinds that an API server stores as protobuf, from the published
  * Go modules k8s.io/api and k8s.io/apimachinery (Apache-2.0). `generated.proto` contains numbers and types; the tags of the Go structs show
- * which fields JSON omits. Field numbers never change, so the newest release reads older objects as well.
+ * which fields JSON omits. Field numbers never change, so the newest release reads older objects as well. The kinds and fields that a
+ * release has removed are kept from the existing table, because older backups contain them.
  *
- * go mod download -json k8s.io/api@v0.37.0 k8s.io/apimachinery@v0.37.0    (prints both folders, `Dir`)
+ * go mod download -json k8s.io/api@v0.38.0 k8s.io/apimachinery@v0.38.0    (prints both folders, `Dir`)
  * node tools/build/kubernetes-types.ts <folder of api> <folder of apimachinery>
  */
 const TARGET = join(import.meta.dirname, '../../packages/kubernetes/src/objects/types.json');
@@ -23,6 +24,8 @@ interface ProtoField {
 }
 
 interface Table {
+  /** The release of k8s.io/api, which bin/outdated compares with the newest. */
+  version: string;
   /** apiVersion -> package: the message of an object is `<package>.<kind>`. */
   groups: Record<string, string>;
   /** apiVersion -> kinds that are stored. */
@@ -125,50 +128,56 @@ function foldersWithMessages(root: string): string[] {
     .toSorted();
 }
 
-function makeTable(roots: readonly string[]): Table {
+const wordsOf = (text = ''): string[] => text.split(' ').filter((word) => word !== '');
+
+/** Joins the fields of a message in two releases. If both have a field number, the newer description is used. */
+function withRemovedFields(fields: readonly string[], older: readonly string[]): string[] {
+  const numbers = new Set(fields.map((field) => Number.parseInt(field, 10)));
+  return [...fields, ...older.filter((field) => !numbers.has(Number.parseInt(field, 10)))];
+}
+
+function makeTable(roots: readonly string[], older: Table): Table {
+  const version = /@v(\d+\.\d+\.\d+)\/?$/.exec(roots[0]!)?.[1];
+  if (version === undefined) throw new Error(`${roots[0]} is not the folder of a release, such as api@v0.38.0`);
   const packages = roots.flatMap(foldersWithMessages).map(readPackage);
   const described = new Map(
     packages.flatMap((own) =>
       [...own.messages].map(([message, fields]) => [
         shortName(`${own.name}.${message}`),
-        { package: shortName(own.name), fields: fields.map((field) => describeField(field, own, message)) },
+        fields.map((field) => describeField(field, own, message)),
       ]),
     ),
   );
-  const groups: Record<string, string> = {};
-  const kindsOf: Record<string, string> = {};
-  const wanted: string[] = [];
+  const [groups, kindsOf] = [{ ...older.groups }, { ...older.kinds }];
   for (const { name, apiVersion, kinds } of packages) {
     const short = shortName(name);
     if (apiVersion === undefined || NEVER_STORED.test(short)) continue;
     groups[apiVersion] = short;
-    const stored = kinds.filter((kind) =>
-      described.get(`${short}.${kind}`)?.fields.includes('1metadata:meta.v1.ObjectMeta'),
-    );
-    kindsOf[apiVersion] = stored.toSorted().join(' ');
-    wanted.push(...stored.map((kind) => `${short}.${kind}`));
+    const stored = kinds.filter((kind) => described.get(`${short}.${kind}`)?.includes('1metadata:meta.v1.ObjectMeta'));
+    kindsOf[apiVersion] = [...new Set([...stored, ...wordsOf(kindsOf[apiVersion])])].toSorted().join(' ');
   }
+  const wanted = Object.entries(kindsOf).flatMap(([apiVersion, kinds]) =>
+    wordsOf(kinds).map((kind) => `${groups[apiVersion]}.${kind}`),
+  );
   const messages: Record<string, string> = {};
   while (wanted.length > 0) {
     const name = wanted.pop()!;
-    const message = described.get(name);
     if (messages[name] !== undefined) continue;
-    if (message === undefined) throw new Error(`no message ${name}`);
-    messages[name] = message.fields.join(' ');
-    const types = message.fields
-      .map((field) => field.slice(field.indexOf(':') + 1))
-      .filter((type) => type.includes('.'));
-    wanted.push(...types.map((type) => (type.startsWith('.') ? message.package + type : type)));
+    if (!described.has(name) && older.messages[name] === undefined) throw new Error(`no message ${name}`);
+    const fields = withRemovedFields(described.get(name) ?? [], wordsOf(older.messages[name]));
+    messages[name] = fields.join(' ');
+    const types = fields.map((field) => field.slice(field.indexOf(':') + 1)).filter((type) => type.includes('.'));
+    wanted.push(...types.map((type) => (type.startsWith('.') ? name.slice(0, name.lastIndexOf('.')) + type : type)));
   }
   const sorted = <Value>(record: Record<string, Value>): Record<string, Value> =>
     Object.fromEntries(Object.entries(record).toSorted(([left], [right]) => (left < right ? -1 : 1)));
-  return { groups: sorted(groups), kinds: sorted(kindsOf), messages: sorted(messages) };
+  return { version, groups: sorted(groups), kinds: sorted(kindsOf), messages: sorted(messages) };
 }
 
 if (import.meta.main) {
   const roots = process.argv.slice(2);
   if (roots.length !== 2) throw new Error('usage: kubernetes-types.ts <folder of api> <folder of apimachinery>');
-  const table = makeTable(roots);
+  const table = makeTable(roots, JSON.parse(readFileSync(TARGET, 'utf8')) as Table);
   writeFileSync(TARGET, `${JSON.stringify(table, undefined, 2)}\n`);
   console.log(`${Object.keys(table.messages).length} messages`);
 }

@@ -81,6 +81,17 @@ describe('values', () => {
     expect(readStoredObject(value)).toEqual({ form: 'protobuf', apiVersion, kind, object, unknownFields: [] });
   });
 
+  test('a Pod has the fields that Kubernetes 1.38 added, and those that it removed', () => {
+    // Field 45 of the spec is podNetwork, and field 22 of the status was volumeHealth. Their tags take two bytes.
+    const [spec, status] = [`\xea\x02\x04Host`, `\xb2\x01\x06${fieldOf(1, 'data')}`];
+    const pod = fieldOf(1, fieldOf(1, 'web')) + fieldOf(2, spec) + fieldOf(3, status);
+    const value = Buffer.from(`k8s\0${fieldOf(1, fieldOf(1, 'v1') + fieldOf(2, 'Pod'))}${fieldOf(2, pod)}`, 'latin1');
+    expect(readStoredObject(value)).toMatchObject({
+      object: { spec: { podNetwork: 'Host' }, status: { volumeHealth: [{ name: 'data' }] } },
+      unknownFields: [],
+    });
+  });
+
   test('a list that API servers never leave out is null without entries', () => {
     const type = fieldOf(1, fieldOf(1, 'discovery.k8s.io/v1') + fieldOf(2, 'EndpointSlice'));
     const message = fieldOf(2, fieldOf(1, fieldOf(1, 'web')) + fieldOf(4, 'IPv4'));
