@@ -68,6 +68,11 @@ const PACKED_CHUNK_BYTES = 512 * 1024;
 /** An upper bound of the growth of incompressible data. Each codec and age add less than 0.1%. */
 const PACKED_GROWTH_MAX = 1.01;
 
+/** Returns an upper bound of the size after compression and encryption. A store chooses the parts of an upload by it. */
+export function packedBytesMax(plainBytes: number): number {
+  return Math.ceil(plainBytes * PACKED_GROWTH_MAX) + CHUNK_BYTES;
+}
+
 export function isStoredAsIs({ codec, recipients }: Packing): boolean {
   return codec === 'none' && recipients === undefined;
 }
@@ -160,7 +165,7 @@ export async function putPacked(
     }
   }
   const body = new PassThrough({ highWaterMark: CHUNK_BYTES });
-  const bytesMax = Math.ceil(file.bytes * PACKED_GROWTH_MAX) + CHUNK_BYTES;
+  const bytesMax = packedBytesMax(file.bytes);
   const [packed, put] = await Promise.allSettled([
     packInto(body, plain(), { ...options, hasRuns: file.runs !== undefined }),
     store.putStream(key, body, { bytesMax, signal: options.signal }).finally(() => body.destroy()),

@@ -21,8 +21,6 @@ export const S3_MULTIPART_ROUTES: Readonly<Record<string, S3Route>> = {
   ListParts: listParts,
 };
 
-const PART_BYTES_MIN = 5 * 1024 * 1024;
-const PART_NUMBER_MAX = 10_000;
 const PAGE_MAX = 1000;
 
 function createUpload({ request, bucket, nowMs }: S3Context): StorageAnswer {
@@ -39,15 +37,15 @@ function createUpload({ request, bucket, nowMs }: S3Context): StorageAnswer {
 }
 
 function uploadPart(context: S3Context): StorageAnswer {
-  const { request, nowMs } = context;
+  const { request, nowMs, partRules } = context;
   const upload = uploadOf(context);
   requireCustomerKey(request, upload);
   const partNumber = Number(request.query.get('partNumber'));
-  if (!Number.isInteger(partNumber) || partNumber < 1 || partNumber > PART_NUMBER_MAX) {
+  if (!Number.isInteger(partNumber) || partNumber < 1 || partNumber > partRules.partsMax) {
     throw new StorageServiceError(
       400,
       'InvalidArgument',
-      'Part number must be an integer between 1 and 10000, inclusive',
+      `Part number must be an integer between 1 and ${partRules.partsMax}, inclusive`,
     );
   }
   const etag = `"${md5(request.body).toString('hex')}"`;
@@ -57,7 +55,7 @@ function uploadPart(context: S3Context): StorageAnswer {
 }
 
 function completeUpload(context: S3Context): StorageAnswer {
-  const { request, bucket, nowMs } = context;
+  const { request, bucket, nowMs, partRules } = context;
   const upload = readableUploadOf(context);
   const listed = elementsOf(request.body.toString(), 'Part').map((part) => ({
     partNumber: Number(elementsOf(part, 'PartNumber')[0]),
@@ -71,7 +69,7 @@ function completeUpload(context: S3Context): StorageAnswer {
     if (part === undefined || part.etag !== etag) {
       throw new StorageServiceError(400, 'InvalidPart', 'One or more of the specified parts could not be found.');
     }
-    if (index < listed.length - 1 && part.body.length < PART_BYTES_MIN) {
+    if (index < listed.length - 1 && part.body.length < partRules.partBytesMin) {
       throw new StorageServiceError(
         400,
         'EntityTooSmall',
@@ -82,6 +80,9 @@ function completeUpload(context: S3Context): StorageAnswer {
   });
   if (parts.length === 0) {
     throw new StorageServiceError(400, 'MalformedXML', 'The XML you provided was not well-formed');
+  }
+  if (partRules.areEqual && parts.slice(0, -1).some((part) => part.body.length !== parts[0]!.body.length)) {
+    throw new StorageServiceError(400, 'InvalidPart', 'All non-trailing parts must have the same length.');
   }
   const body = Buffer.concat(parts.map((part) => part.body));
   const sums = Buffer.concat(parts.map((part) => md5(part.body)));

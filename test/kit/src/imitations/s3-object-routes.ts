@@ -18,6 +18,15 @@ export interface S3Context {
   nowMs: number;
   /** Handling of `If-None-Match` on a put, which differs between servers. */
   conditions: S3Conditions;
+  partRules: S3PartRules;
+}
+
+/** The rules for the parts of an upload, which differ between servers. */
+export interface S3PartRules {
+  partsMax: number;
+  partBytesMin: number;
+  /** Whether all parts but the last must have the same size, as on Cloudflare R2. */
+  areEqual: boolean;
 }
 
 export type S3Conditions = 'honoured' | 'ignored' | 'refused';

@@ -4,7 +4,7 @@ import { checkS3Access, type S3Account } from './s3-access.ts';
 import { FOREIGN_ANSWERS } from './foreign-answers.ts';
 import { S3_LIST_ROUTES } from './s3-list-routes.ts';
 import { S3_MULTIPART_ROUTES } from './s3-multipart-routes.ts';
-import { S3_OBJECT_ROUTES, type S3Conditions } from './s3-object-routes.ts';
+import { S3_OBJECT_ROUTES, type S3Conditions, type S3PartRules } from './s3-object-routes.ts';
 import { checkPayload } from './s3-payload.ts';
 import { checkS3Policy, type S3Policy } from './s3-policy.ts';
 import { parseS3Request, type S3Request } from './s3-request.ts';
@@ -41,6 +41,7 @@ export class S3Server extends StorageServer<S3Request> {
   accounts: S3Account[];
   /** An IAM policy that, if set, applies to all accounts. */
   policy: S3Policy | undefined;
+  partRules: S3PartRules = { partsMax: 10_000, partBytesMin: 5 * 1024 * 1024, areEqual: false };
   readonly region: string;
   readonly #buckets: ReadonlyMap<string, S3Bucket>;
   readonly #conditions: S3Conditions;
@@ -112,7 +113,7 @@ export class S3Server extends StorageServer<S3Request> {
     if (this.policy !== undefined) {
       checkS3Policy(checked, this.policy);
     }
-    return route({ request: checked, bucket, nowMs, conditions: this.#conditions });
+    return route({ request: checked, bucket, nowMs, conditions: this.#conditions, partRules: this.partRules });
   }
 }
 

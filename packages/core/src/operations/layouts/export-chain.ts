@@ -7,6 +7,7 @@ import { compressStream, decompressStream } from '../../formats/codec/codec-stre
 import type { ObservedTime } from '../../formats/delta/delta-format.ts';
 import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
+import { packedBytesMax } from '../../repository/packing.ts';
 import { chooseDeltas } from '../../repository/planning/choose-deltas.ts';
 import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { requireOneHistory } from '../../repository/histories/plan-one-history.ts';
@@ -169,7 +170,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
   const compressionLevel = 6;
   const packed: AsyncIterable<Buffer> = pipeline(verifiedChunks, compressStream(codec, compressionLevel), ignoreError);
   report.bytes += await blaming(full.key, async () => {
-    return await target.putStream(key, packed, signal === undefined ? {} : { signal });
+    return await target.putStream(key, packed, { bytesMax: packedBytesMax(manifest.plainBytes), signal });
   });
   return key;
 }

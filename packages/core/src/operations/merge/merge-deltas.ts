@@ -11,6 +11,7 @@ import { encryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Recipients } from '../../formats/encryption/recipients.ts';
 import { sealDigest } from '../../formats/encryption/sealed-digest.ts';
+import { packedBytesMax } from '../../repository/packing.ts';
 import { findDivergence } from '../../repository/planning/diverged-deltas.ts';
 import { foldsIn } from '../../repository/planning/planned-leases.ts';
 import type { LeaseObject } from '../../formats/lease-object/lease-object.ts';
@@ -114,7 +115,10 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   }
   const signalOption = signal === undefined ? {} : { signal };
   if (recipients === undefined) await store.putFile(key, path, { move: true, ...signalOption });
-  else await store.putStream(key, await encryptMerged(path, merged, recipients), signalOption);
+  else {
+    const encrypted = await encryptMerged(path, merged, recipients);
+    await store.putStream(key, encrypted, { bytesMax: packedBytesMax(facts.bytes), ...signalOption });
+  }
   // Read the merged delta back from the store and verify it. Garbage collection will delete the input deltas, so the stored copy must be
   // intact.
   const stored = (await statDelta(store, { ...name, key }))!;

@@ -55,6 +55,7 @@ const versionPolicy: RequestPolicyFactory = {
  * slow to convert listings.
  */
 export class AzureConnection implements Dialect {
+  readonly page = 'azure.md';
   /** The texts to hide in error messages. */
   secrets: string[] = [];
   readonly http: HttpConnection;

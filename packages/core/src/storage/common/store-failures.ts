@@ -1,6 +1,8 @@
 import { type ErrorDetails, EtcdOpsError, type SpecificCode } from '../../base/errors.ts';
 import type { Remedy } from '../../base/remedy/remedy.ts';
 
+export type ProviderPage = 'azure.md' | 'gcs.md';
+
 /** The details of a failed request to a store. */
 export interface RequestFailure {
   /** The attempted action with its key: `Writing prod/t00000001/full/...`. */
@@ -14,6 +16,8 @@ export interface RequestFailure {
   /** The message from the server or library. Texts listed in `secrets` are removed from it before it is shown. */
   detail: string;
   requestId?: string | undefined;
+  /** The provider's own page of the manual. Without it, the general remedies name the page for S3 and OSS. */
+  page?: ProviderPage | undefined;
   /** A file that the SDK skipped because it may not read it, which may have caused the failure. */
   unreadableFile?: string | undefined;
   /** Delay requested by the server. */
@@ -137,6 +141,26 @@ const NAME_CREDENTIALS: Remedy = (say) => ({
   zh: '请指定 --store-credentials-dir，或设置 AWS_ACCESS_KEY_ID 与 AWS_SECRET_ACCESS_KEY（S3）、AZURE_STORAGE_KEY（Azure）或 GOOGLE_APPLICATION_CREDENTIALS（Google）。',
 });
 
+/** The default access scopes of a machine allow only reading (Compute Engine's manual, "Service accounts", section "Default scopes"). */
+const ACCESS_SCOPE = {
+  en: ' A Compute Engine machine also needs the access scope cloud-platform or storage-rw, whatever its roles.',
+  zh: '无论具有哪些角色，Compute Engine 实例还需要 cloud-platform 或 storage-rw 访问权限范围（access scope）。',
+};
+
+function remedyOnPage(code: SpecificCode, page: ProviderPage | undefined): Remedy | undefined {
+  if (page === undefined) return undefined;
+  const [en, zh] = [`docs/operations/${page}`, `docs/zh/operations/${page}`];
+  if (code === 'STORE_REFUSED') {
+    return { en: `See the store's response, and ${en}.`, zh: `请查看存储返回的信息，以及 ${zh}。` };
+  }
+  if (code !== 'STORE_DENIED') return undefined;
+  const scope = page === 'gcs.md' ? ACCESS_SCOPE : { en: '', zh: '' };
+  return {
+    en: `Grant the permissions that ${en} lists.${scope.en} If a deletion was denied, the cause may instead be a retention policy or a hold.`,
+    zh: `请授予 ${zh} 所列的权限。${scope.zh}若被拒绝的是删除，原因也可能是保留策略或保全（hold）。`,
+  };
+}
+
 const REMEDY_OF_REASON: Readonly<Record<string, Remedy>> = {
   InvalidObjectState: {
     en: 'Restore the object first from the archive storage class (`aws s3api restore-object`, `ossutil restore`). That takes hours; try again afterwards. Also remove the lifecycle rule that archives backups.',
@@ -203,7 +227,9 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
     requestId === undefined ? '' : `request ${requestId}`,
   ];
   const cause = new Error(`${responseParts.filter((part) => part !== '').join(', ')}: ${detail}`);
-  const message = `${action} failed at ${store}: ${withoutSecrets(describeReason(reason, code), failure.secrets ?? [])}`;
+  // Only the message reaches `status`, notifications and a command that waits for a task, so it includes why the store has refused.
+  const explanation = code === 'STORE_DENIED' || code === 'STORE_REFUSED' ? explanationIn(detail, reason) : '';
+  const message = `${action} failed at ${store}: ${withoutSecrets(describeReason(reason, code), failure.secrets ?? [])}${explanation}`;
   if (code === 'STORE_BUSY' && failure.retryAfterMs !== undefined) {
     return new StoreBusyError({ message, cause }, failure.retryAfterMs);
   }
@@ -218,7 +244,7 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
   if (reason === 'CredentialsProviderError') {
     return new NoCredentialsError({ message, cause, remedy: fileRemedy ?? NAME_CREDENTIALS });
   }
-  const remedy = fileRemedy ?? REMEDY_OF_REASON[reason];
+  const remedy = fileRemedy ?? REMEDY_OF_REASON[reason] ?? remedyOnPage(code, failure.page);
   const facts = ARCHIVED.includes(reason) ? { archived: reason } : {};
   return new EtcdOpsError(code, { message, cause, facts, ...(remedy === undefined ? {} : { remedy }) });
 }
@@ -256,6 +282,14 @@ function codeOfStatus(status: number | undefined): SpecificCode {
   // A redirect means that the bucket is at another endpoint.
   if (status >= 300 && status < 400) return 'STORE_NO_BUCKET';
   return status >= 400 ? 'STORE_REFUSED' : 'STORE_FAILED';
+}
+
+/** Returns the store's message as the end of a sentence, or '' if it only repeats the error code, as `Access Denied.` does. */
+function explanationIn(detail: string, reason: string): string {
+  const letters = (text: string): string => text.replaceAll(/[\s.]/g, '').toLowerCase();
+  const line = detail.replaceAll(/\s+/g, ' ').trim();
+  // The S3 SDK reports a response without a body as `UnknownError`.
+  return [letters(reason), 'unknownerror', ''].includes(letters(line)) ? '' : `: ${line.replace(/(?<!\.)\.$/, '')}`;
 }
 
 function describeReason(reason: string, code: SpecificCode): string {

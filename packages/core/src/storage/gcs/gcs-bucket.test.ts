@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { GcsServer } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { storeFailure } from '../common/store-failures.ts';
 import { imitateGcs, hurriedClock, type ImitatedCloud } from '../testing/imitated-clouds.ts';
 
 const MEBIBYTE = 1024 * 1024;
@@ -119,3 +120,27 @@ test.for(['orgPolicyConstraintFailed', 'conditionNotMet'])(
     });
   },
 );
+
+test("a denied write or deletion has Google's reason in its message, and names Google's page and the access scope", async () => {
+  const store = await service.open();
+  await store.put('old', Buffer.from('x'));
+  const message = 'Provided scope(s) are not authorized';
+  for (const operation of ['insert', 'delete']) {
+    service.server.faults.add({ operation, effect: { kind: 'refuse', status: 403, code: 'forbidden', message } });
+  }
+  const denied = {
+    code: 'STORE_DENIED',
+    message: expect.stringContaining(message),
+    remedy: expect.stringMatching(/docs\/operations\/gcs\.md.*access scope/),
+    facts: { remedyZh: expect.stringContaining('docs/zh/operations/gcs.md') },
+  };
+  await expect(store.put('new', Buffer.from('x'))).rejects.toMatchObject(denied);
+  await expect(store.delete(['old'])).rejects.toMatchObject(denied);
+});
+
+test('a reason that quotes the token is shown without it, on one line', () => {
+  const refusal = { action: 'Writing a', store: 'GCS b', status: 403, reason: 'forbidden', secrets: ['ya29.token'] };
+  expect(storeFailure({ ...refusal, detail: 'No scope for\nya29.token.' }).message).toBe(
+    'Writing a failed at GCS b: access denied (forbidden): No scope for ***',
+  );
+});

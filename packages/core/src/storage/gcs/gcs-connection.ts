@@ -23,6 +23,7 @@ export interface GcsRequest extends Pick<WireRequest, 'method' | 'body'> {
 
 /** Sends requests to the Cloud Storage JSON API, authorised with tokens from Google's auth library. */
 export class GcsConnection implements Dialect {
+  readonly page = 'gcs.md';
   secrets: string[] = [];
   readonly http: HttpConnection;
   /** Allows the cached token to be replaced, because the library would keep sending a revoked token until it expires. */

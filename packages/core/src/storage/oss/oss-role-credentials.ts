@@ -188,8 +188,8 @@ function unreachable(name: string, reason: string, cause: unknown): EtcdOpsError
   return new EtcdOpsError('STORE_UNREACHABLE', {
     message: `No credentials for OSS could be obtained from ${name}: ${reason}`,
     remedy: {
-      en: 'Check the network connection to the service that issues credentials; the request is retried automatically.',
-      zh: '请检查到签发凭证的服务的网络连接；请求会自动重试。',
+      en: 'Check the network connection to the service that issues credentials.',
+      zh: '请检查到签发凭证的服务的网络连接。',
     },
     cause,
   });

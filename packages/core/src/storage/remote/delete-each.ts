@@ -23,6 +23,15 @@ export async function deleteEach(
     if (outcome.status === 'fulfilled') return [];
     const error: unknown = outcome.reason;
     if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
-    return [{ key: keys[index]!, reason: error.cause instanceof Error ? error.cause.message : 'denied', denied: true }];
+    const reason = error.cause instanceof Error ? error.cause.message : 'denied';
+    const zh = error.facts['remedyZh'];
+    return [
+      {
+        key: keys[index]!,
+        reason,
+        denied: true,
+        ...(zh !== undefined && { remedy: { en: error.remedy, zh: String(zh) } }),
+      },
+    ];
   });
 }

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
 import { readStoreCertificates } from '../common/store-certificates.ts';
-import { parseRetryAfter, storeFailure, type RequestFailure } from '../common/store-failures.ts';
+import { parseRetryAfter, storeFailure, type ProviderPage, type RequestFailure } from '../common/store-failures.ts';
 import { readDocument, StoreHttp, type StoreHttpOptions, type WireRequest } from '../common/store-http.ts';
 import type { RemoteStoreSpec } from '../common/store-spec.ts';
 import { describeAnswer, isRefusalByStatus, WrongAnswer } from '../common/wrong-answer.ts';
@@ -26,6 +26,7 @@ export type ServiceRejection = Pick<RequestFailure, 'reason' | 'detail' | 'reque
 /** The provider-specific part of a connection: how Azure or Google Cloud Storage reports errors. */
 export interface Dialect {
   readonly description: string;
+  readonly page: ProviderPage;
   /** Secrets that must be removed from error messages. */
   readonly secrets: readonly string[];
   /** Parses an error response. Returns undefined if it is not in this service's error format. */
@@ -91,7 +92,8 @@ export class HttpConnection {
   }
 
   failure(action: string, facts: Omit<RequestFailure, 'action' | 'store' | 'secrets'>): EtcdOpsError {
-    return storeFailure({ ...facts, action, store: this.#dialect.description, secrets: this.#dialect.secrets });
+    const { description: store, page, secrets } = this.#dialect;
+    return storeFailure({ ...facts, action, store, page, secrets });
   }
 
   close(): void {

@@ -8,13 +8,22 @@ import type { PartReceipt, RemoteBucket, RemoteObject, Upload } from './remote-b
 /** The timeout for removing the parts of a failed upload. `sweepAbandoned` later removes any parts that remain. */
 const ABORT_TIMEOUT_MS = 30_000;
 
-export interface MultipartUpload extends WriteOptions {
+/** The memory for the parts of one upload, unless the settings ask for more, or a single part is larger. */
+const BUFFERS_BYTES = 64 * 1024 * 1024;
+const PAGE_BYTES = 4096;
+
+interface PartSizes {
+  partBytes: number;
+  partsInFlightMax: number;
+}
+
+export interface MultipartUpload extends WriteOptions, PartSizes {
   bucket: RemoteBucket;
   /** Complete key in the bucket. */
   key: string;
   parts: PartReader;
-  partBytes: number;
-  partsInFlightMax: number;
+  /** The buffer into which the first part was read. The first worker reuses it. */
+  firstBuffer: Buffer;
 }
 
 /**
@@ -51,8 +60,7 @@ async function sendParts(upload: MultipartUpload, uploadId: string): Promise<Par
   const receipts: PartReceipt[] = [];
   let sentBytes = 0;
 
-  async function work(): Promise<void> {
-    const buffer = Buffer.allocUnsafeSlow(upload.partBytes);
+  async function work(buffer: Buffer): Promise<void> {
     for (;;) {
       const part = await parts.next(buffer, signal);
       if (part === undefined) return;
@@ -65,9 +73,9 @@ async function sendParts(upload: MultipartUpload, uploadId: string): Promise<Par
 
   // All workers must have ended before the upload is aborted: a part that arrives later would remain, and cost money.
   let failure: { error: unknown } | undefined;
-  const guarded = async (): Promise<void> => {
+  const guarded = async (_: unknown, index: number): Promise<void> => {
     try {
-      await work();
+      await work(index === 0 ? upload.firstBuffer : Buffer.allocUnsafeSlow(upload.partBytes));
     } catch (error) {
       failure ??= { error };
       failed.abort(error);
@@ -107,11 +115,13 @@ function tooManyParts({ key, partBytes, bucket }: MultipartUpload): EtcdOpsError
 }
 
 /**
- * Returns the part size for an object of up to `bytesMax` bytes. It is the smallest whole number of MiB that keeps the upload within the
- * maximum number of parts.
+ * Chooses the parts for an object of up to `bytesMax` bytes. All parts but the last have one size, as Cloudflare R2 requires. It is the
+ * wanted size, or else the smallest that stays within the store's number of parts. Fewer of such larger parts are sent in parallel.
  */
-export function partBytesFor(bytesMax: number, partBytesWanted: number, limits: RemoteBucket['limits']): number {
-  const mebibyte = 1024 * 1024;
-  const needed = Math.ceil(bytesMax / limits.partsMax / mebibyte) * mebibyte;
-  return Math.min(limits.partBytesMax, Math.max(needed, partBytesWanted, limits.partBytesMin));
+export function partsFor(bytesMax: number, wanted: PartSizes, limits: RemoteBucket['limits']): PartSizes {
+  const needed = Math.ceil(bytesMax / limits.partsMax / PAGE_BYTES) * PAGE_BYTES;
+  const partBytes = Math.min(limits.partBytesMax, Math.max(needed, wanted.partBytes, limits.partBytesMin));
+  const buffersBytes = Math.max(BUFFERS_BYTES, wanted.partBytes * wanted.partsInFlightMax);
+  const affordable = Math.max(1, Math.floor(buffersBytes / partBytes));
+  return { partBytes, partsInFlightMax: Math.min(wanted.partsInFlightMax, affordable) };
 }

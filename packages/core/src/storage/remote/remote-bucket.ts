@@ -1,4 +1,5 @@
 import type { SpecificCode } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
 import type { ListPage } from '../common/list-page.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { ObjectVersion } from '../common/object-versions.ts';
@@ -91,6 +92,8 @@ export interface DeleteFailure {
   reason: string;
   /** Set if the store denied the deletion, so that a retry will not help. */
   denied: boolean;
+  /** The advice for this provider or reason, if it is not the general one. */
+  remedy?: LocalizedText;
 }
 
 export interface RequestOptions {

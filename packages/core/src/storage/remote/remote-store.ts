@@ -5,7 +5,7 @@ import { assertKey, assertPrefix, isKey } from '../common/key-rules.ts';
 import { skipThroughFolders } from '../common/list-folders.ts';
 import { storeError, throwIfAborted } from '../common/local-errors.ts';
 import { ConditionalPuts } from './conditional-puts.ts';
-import { partBytesFor, uploadInParts } from './multipart-upload.ts';
+import { partsFor, uploadInParts } from './multipart-upload.ts';
 import type {
   BucketFacts,
   ListOptions,
@@ -219,19 +219,20 @@ export class RemoteStore implements ObjectStore {
   ): Promise<void> {
     const { signal, onProgress } = options;
     const bucket = this.#bucket;
-    const { partsInFlightMax, isPaced = false } = this.#options;
-    const neededPartBytes = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
+    const { isPaced = false } = this.#options;
+    const { partBytes: neededPartBytes, partsInFlightMax } = partsFor(bytesMax, this.#options, bucket.limits);
     // The parts of a resumable upload must be multiples of 256 KiB.
     const partBytes =
       bucket.appendUpload === undefined ? neededPartBytes : Math.ceil(neededPartBytes / MEBIBYTE) * MEBIBYTE;
     // Read one byte more than expected, to detect a file that has grown.
-    const body = await parts.whole(Buffer.allocUnsafeSlow(Math.min(bytesMax + 1, partBytes)), signal);
+    const firstBuffer = Buffer.allocUnsafeSlow(Math.min(bytesMax + 1, partBytes));
+    const body = await parts.whole(firstBuffer, signal);
     // `body` is set if the whole content has fitted into the buffer.
     if (body !== undefined) {
       await bucket.put(key, body, { signal });
       onProgress?.(body.length);
     } else if (bucket.appendUpload === undefined) {
-      await uploadInParts({ bucket, key, parts, partBytes, partsInFlightMax, ...options });
+      await uploadInParts({ bucket, key, parts, firstBuffer, partBytes, partsInFlightMax, ...options });
     } else {
       const pace = isPaced ? { partsPerPiece: 1 } : { partsPerPiece: partsInFlightMax, file };
       await uploadResumably({ bucket, key, parts, partBytes, ...pace, ...options });
@@ -263,7 +264,9 @@ async function openSource(path: string): Promise<{ file: FileHandle; bytes: numb
 function notDeleted(failures: readonly DeleteFailure[], store: string): EtcdOpsError {
   const shown = failures.slice(0, DENIED_SHOWN_MAX).map(({ key, reason }) => `${key} (${reason})`);
   const rest = failures.length > shown.length ? ` and ${failures.length - shown.length} more` : '';
+  const remedy = failures.find((one) => one.remedy !== undefined)?.remedy;
   return new EtcdOpsError(failures.some(({ denied }) => denied) ? 'STORE_DENIED' : 'STORE_FAILED', {
     message: `Deleting failed at ${store}: ${shown.join(', ')}${rest}`,
+    ...(remedy && { remedy }),
   });
 }

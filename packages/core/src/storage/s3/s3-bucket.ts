@@ -67,15 +67,18 @@ export class S3Bucket implements RemoteBucket {
 
   constructor(spec: S3StoreSpec, environment: Environment = awsEnvironment()) {
     this.#spec = spec;
+    const connection = (this.#connection = new S3Connection(spec, environment));
     this.limits = {
       partBytesMin: 5 * MEBIBYTE,
       partBytesMax: 5 * 1024 * MEBIBYTE,
-      partsMax: 10_000,
+      // No request tells a server's limit. The lowest known one is Scaleway's (its manual, "Managing multipart uploads").
+      get partsMax() {
+        return connection.isKnownAsAmazon ? 10_000 : 1_000;
+      },
       // Deleting several keys in one request requires a checksum; deleting a single key does not.
       deleteKeysMax: spec.checksums === 'none' ? 1 : 1000,
     };
     this.conditionalPut = spec.conditionalPut ?? true;
-    this.#connection = new S3Connection(spec, environment);
   }
 
   get description(): string {

@@ -14,7 +14,7 @@ import { createS3Client } from './s3-client.ts';
 import { findUnreadableConfiguration } from './s3-configured.ts';
 import { readS3Failure, type S3Failure } from './s3-errors.ts';
 import { findS3Target } from './s3-find-target.ts';
-import { s3Targets, type S3Target } from './s3-targets.ts';
+import { isAmazon, s3Targets, type S3Target } from './s3-targets.ts';
 import { inRegion, regionToFollow } from './s3-region.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { S3SettingsSource, type S3Settings } from './s3-settings.ts';
@@ -65,6 +65,11 @@ export class S3Connection {
     const proxy = Object.values(proxyEnv)[0];
     const through = proxy !== undefined && URL.canParse(proxy) ? ` through the proxy ${new URL(proxy).host}` : '';
     return `S3 ${this.#spec.bucket}${endpoint === undefined ? '' : ` at ${endpoint}`}${through}`;
+  }
+
+  /** False until a request has read the settings, because the endpoint may come from the credentials or the SDK's configuration. */
+  get isKnownAsAmazon(): boolean {
+    return this.#current !== undefined && isAmazon(this.#current.settings.endpoint);
   }
 
   /** @throws EtcdOpsError for every failure. */

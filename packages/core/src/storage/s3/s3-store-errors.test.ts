@@ -247,7 +247,7 @@ describe('a bucket', () => {
   test('encrypts uploads as configured', async () => {
     const store = await fixture.open({ sse: { mode: 'KMS', kmsKeyId: 'key-1' } });
     await store.put('small', Buffer.from('x'));
-    await store.putStream('large', oneChunk(Buffer.alloc(8 * 1024 * 1024)));
+    await store.putStream('large', oneChunk(Buffer.alloc(8 * 1024 * 1024)), { bytesMax: 8 * 1024 * 1024 });
     for (const key of ['small', 'large']) {
       expect(fixture.server.bucket(BUCKET).object(key)!.encryption).toBe('aws:kms');
     }
@@ -306,7 +306,7 @@ describe('a bucket', () => {
     expect(last()['x-amz-checksum-crc32'] ?? last()['content-md5']).toBeUndefined();
     for (const checksums of ['crc32', 'md5', 'none'] as const) {
       const store = await fixture.open({ checksums });
-      await store.putStream('parts', oneChunk(Buffer.alloc(8 * 1024 * 1024, 7)));
+      await store.putStream('parts', oneChunk(Buffer.alloc(8 * 1024 * 1024, 7)), { bytesMax: 8 * 1024 * 1024 });
       expect(await store.get('parts', { offset: -1 })).toEqual(Buffer.from([7]));
     }
   });

@@ -20,7 +20,9 @@ function testStreams(store: () => ObjectStore): void {
       const body = randomBytes(bytes);
       const progress: number[] = [];
       const onProgress = (done: number): void => void progress.push(done);
-      expect(await store().putStream(`write/stream-${bytes}`, piecesOf(body), { onProgress })).toBe(bytes);
+      expect(
+        await store().putStream(`write/stream-${bytes}`, piecesOf(body), { bytesMax: 2 * LARGE_BYTES, onProgress }),
+      ).toBe(bytes);
       expect((await store().get(`write/stream-${bytes}`)).equals(body)).toBe(true);
       if (bytes > 0) expect(progress.at(-1)).toBe(bytes);
     }
@@ -31,12 +33,15 @@ function testStreams(store: () => ObjectStore): void {
   });
 
   test('a stream that fails, or is cancelled while silent, leaves nothing', async () => {
+    const bytesMax = 2 * LARGE_BYTES;
     for (const sent of [0, 1000, LARGE_BYTES]) {
       const failing = piecesOf(randomBytes(sent), { failure: new Error('the source broke') });
-      await expect(store().putStream('write/broken', failing)).rejects.toThrow(/the source broke|Writing/);
+      await expect(store().putStream('write/broken', failing, { bytesMax })).rejects.toThrow(
+        /the source broke|Writing/,
+      );
       const stop = new AbortController();
       const silent = piecesOf(randomBytes(sent), { atEnd: () => stop.abort() });
-      await expect(store().putStream('write/broken', silent, { signal: stop.signal })).rejects.toMatchObject({
+      await expect(store().putStream('write/broken', silent, { bytesMax, signal: stop.signal })).rejects.toMatchObject({
         code: 'CANCELLED',
       });
       expect(await store().stat('write/broken')).toBeUndefined();
