@@ -81,8 +81,8 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
       message: { en: `${what}: NATS cannot write to its disk: ${text}`, zh: `NATS 无法写入其磁盘：${text}` },
       remedy: {
-        en: 'Free up space on the disk of the NATS server, and then restart nats-server. A daemon restarts its own nats-server automatically.',
-        zh: '请释放该磁盘的空间，然后重启 nats-server。守护进程会自动重启它自带的 nats-server。',
+        en: 'Free up space on the disk of the NATS server. If you run nats-server yourself, restart it afterwards.',
+        zh: '请释放该磁盘的空间。若 nats-server 由你自行运行，请随后重启它。',
       },
       cause: error,
     });

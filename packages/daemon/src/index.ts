@@ -29,6 +29,7 @@ export { warnOfLocalStores } from './run/warn-of-local-stores.ts';
 export { warnOfPlainText } from './run/warn-of-plain-text.ts';
 
 // Single backups.
+export { allowingStale, lacksQuorum } from './once/run-once.ts';
 export { backupFirst, takeFullHere, type BackupFirstOptions } from './once/backup-first.ts';
 export { endsInGap } from './once/newest-gap.ts';
 export { runOnceFromMajority } from './once/once-from-majority.ts';

@@ -12,8 +12,8 @@ export class WriterWait extends EtcdOpsError {
         zh: '存储已恢复；上传将等到确认没有其他守护进程写入后再继续',
       },
       remedy: {
-        en: 'Uploads resume automatically within two minutes. Changes are still captured in the meantime.',
-        zh: '上传会在两分钟内自动继续，其间仍在捕获变更。',
+        en: 'Wait for the pause to end, which takes at most two minutes. Changes are still captured in the meantime.',
+        zh: '请等待暂停结束，最多两分钟；其间仍在捕获变更。',
       },
     });
   }

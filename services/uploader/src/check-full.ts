@@ -112,8 +112,8 @@ export function forked(cluster: string, anchor: HistoryAnchor, evidence: string)
   return new EtcdOpsError('CLUSTER_FORKED', {
     message: `The history of ${cluster} has diverged from its backups, and does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}. ${evidence}. The full snapshot was not uploaded`,
     remedy: {
-      en: 'No action is needed. etcd-ops automatically starts a new backup history (timeline) and requests a new full snapshot.',
-      zh: '无需任何操作。etcd-ops 会自动开始新的时间线，并请求新的全量备份。',
+      en: 'This is expected after a restore. The next backup begins a new backup history (timeline).',
+      zh: '恢复之后出现此情况属于正常。下一次备份会开始新的时间线。',
     },
   });
 }

@@ -62,8 +62,8 @@ export class SnapshotLimits implements Disposable {
         zh: `暂存目录所在的磁盘 ${stretched(STALL_MS) / 1_000} 秒未能写入数据，已中止 ${this.#cluster} 的快照`,
       },
       remedy: {
-        en: 'Check the disk of the spool directory, where snapshots are kept until they are uploaded. The snapshot will be retried.',
-        zh: '请检查暂存目录所在的磁盘。快照将会重试。',
+        en: 'Check the disk of the spool directory, where snapshots are kept until they are uploaded.',
+        zh: '请检查暂存目录所在的磁盘。',
       },
     });
   }

@@ -29,6 +29,9 @@ test('with one of three members left, and a running daemon, the last state is ba
   const certificate = ['--cacert', root.caFile, '--cert', root.certFile, '--key', root.keyFile];
   const all = ['--endpoints', etcd.endpoints.join(',')];
   await using daemon = await startDaemon([...common, ...certificate, ...all], { stateDir: repository.stateDir });
+  const withQuorum = await runCli(['backup', ...common, ...certificate, '--allow-stale']);
+  expect(withQuorum.exitCode, withQuorum.stderr).toBe(0);
+  expect(withQuorum.stderr).not.toContain('is marked as stale');
   await Promise.all(etcd.members.slice(0, 2).map((member) => member.kill()));
 
   const once = ['snapshot', '--once', '--allow-stale', ...common, '--endpoints', etcd.endpoints[2]!];
@@ -39,9 +42,17 @@ test('with one of three members left, and a running daemon, the last state is ba
   expectChineseFailure(await runCli([...withPassword, ...server], { env: CHINESE }), refused);
 
   expect(await runCli([...once, ...certificate])).toMatchObject({ exitCode: 0 });
+  const backup = ['backup', ...common, ...certificate, '--name', 'before-repair', '--etcd-connection-timeout', '3s'];
+  const offer = await runCli(backup);
+  expect(offer.exitCode, offer.stderr).toBe(8);
+  expect(offer.stderr).toMatch(/`etcd-ops backup .* --name before-repair .* --allow-stale`/);
+  const taken = await runCli([...backup, '--allow-stale']);
+  expect(taken.exitCode, taken.stderr).toBe(0);
+  expect(taken.stderr).toContain('is marked as stale');
+  expect(taken.stdout).toContain('pinned as before-repair');
   const { stdout } = await runCli(['list', ...common, '--output', 'json']);
   const { timelines } = JSON.parse(stdout) as { timelines: { fulls: { stale?: boolean }[] }[] };
-  expect(timelines.flatMap(({ fulls }) => fulls).filter(({ stale }) => stale === true)).toHaveLength(1);
+  expect(timelines.flatMap(({ fulls }) => fulls).filter(({ stale }) => stale === true)).toHaveLength(2);
   expect(daemon.child.exitCode).toBeNull();
 });
 

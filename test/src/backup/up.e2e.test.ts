@@ -90,6 +90,7 @@ test('snapshot --once works with a given NATS, asks a running daemon, and accept
   const timeouts = ['--etcd-connection-timeout', '3s'];
   const refused = await runCli([...once, ...timeouts]);
   expect(refused.exitCode, refused.stderr).toBe(8);
+  expect(refused.stderr).toMatch(/`etcd-ops snapshot .*--allow-stale`/);
   const stale = await runCli([...once, ...timeouts, '--allow-stale']);
   expect(stale.exitCode, stale.stderr).toBe(0);
   expect(stale.stderr).toContain('STALE');

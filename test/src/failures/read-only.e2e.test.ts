@@ -63,6 +63,15 @@ describe('a read-only mount', skipFor(reason), () => {
     expect(stored()).toEqual(before);
   });
 
+  test('as the home directory makes a backup name --state-dir, with which it works', async () => {
+    const home = scratch.file('work');
+    const backup = ['backup', '--bucket', scratch.file('new'), '--cluster-name', 'a', '--endpoints', etcd.endpoint];
+    const options = { through: ['unshare', ...READ_ONLY, home], env: { HOME: home, XDG_STATE_HOME: '' } };
+    expectFailure(await runCli(backup, options), { code: 'DISK_FAILED', exitCode: 12, remedy: /--state-dir/ });
+    const moved = await runCli([...backup, '--state-dir', scratch.file('state')], options);
+    expect(moved.exitCode, moved.stderr).toBe(0);
+  });
+
   test('accepts no backup', async () => {
     const before = stored();
     const once = await on(bucket(), [

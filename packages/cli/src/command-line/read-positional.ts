@@ -1,6 +1,6 @@
 import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
-import { suggestCall } from '../options/near-misses.ts';
+import { suggestCall, suggestForVerb } from '../options/near-misses.ts';
 
 /** Returns the positional argument of a command. Adds an entry to `problems` for each missing, unknown or surplus argument. */
 export function readPositional(
@@ -22,13 +22,17 @@ export function readPositional(
     });
     return first;
   }
-  for (const word of surplus) {
+  // A verb and the names after it are one mistake.
+  const forVerb = suggestForVerb(command, surplus);
+  for (const word of forVerb === undefined ? surplus : [surplus.join(' ')]) {
     problems.push({
       message: { en: `Unexpected argument "${word}"`, zh: `命令行上有多余的 "${word}"` },
-      remedy: withSuggestion(surplus.length === 1 ? suggestCall(command, word) : undefined, {
-        en: `Put each value directly after its flag. \`etcd-ops ${command.name} -h\` shows examples.`,
-        zh: `值应跟在参数之后；示例见 \`etcd-ops ${command.name} -h\`。`,
-      }),
+      remedy:
+        forVerb ??
+        withSuggestion(surplus.length === 1 ? suggestCall(command, word) : undefined, {
+          en: `Put each value directly after its flag. \`etcd-ops ${command.name} -h\` shows examples.`,
+          zh: `值应跟在参数之后；示例见 \`etcd-ops ${command.name} -h\`。`,
+        }),
     });
   }
   if (argument === undefined) return undefined;

@@ -43,6 +43,17 @@ export const backupSettingFlags = {
   }),
 };
 
+export const allowStaleFlag = {
+  allowStale: boolean({
+    en: 'allow a full snapshot from a member without a quorum, as the last backup of a failing cluster',
+    zh: '集群失去法定人数时也从存活成员备份：濒临失效的集群的最后一次备份',
+    warning: {
+      en: 'a full snapshot from a member without a quorum may be missing writes that the cluster acknowledged',
+      zh: '无法定人数的成员的备份可能缺少集群已确认的写入',
+    },
+  }),
+};
+
 export const snapshotFlags = {
   once: boolean({
     en: 'back up the changes since the last backup, take one full snapshot, and exit',
@@ -53,14 +64,7 @@ export const snapshotFlags = {
     zh: '按已记录的压缩设置与已确认的接收者，为现有备份追加一个全量备份；查找方式与 status 相同',
     notInFile: true,
   }),
-  allowStale: boolean({
-    en: 'allow a full snapshot from a member without a quorum, as the last backup of a failing cluster',
-    zh: '集群失去法定人数时也从存活成员备份：濒临失效的集群的最后一次备份',
-    warning: {
-      en: 'a full snapshot from a member without a quorum may be missing writes that the cluster acknowledged',
-      zh: '无法定人数的成员的备份可能缺少集群已确认的写入',
-    },
-  }),
+  ...allowStaleFlag,
   standby: boolean({
     en: 'wait while another daemon backs up this cluster to the same store, and become active if it stops (failover)',
     zh: '已有守护进程在备份该集群到同一存储时作为备用，待其停止后接管（故障转移）',

@@ -4,7 +4,7 @@
  * a similar name.
  *
  * 1. The store that the settings name, and the key that `init` saved, are checked for a likely cause. So is this machine's access
- *    to etcd (`missing-access.ts`).
+ *    to etcd (`missing-access.ts`). A backup without a quorum is offered --allow-stale (`stale-backup.ts`).
  * 2. Notes about the saved settings are appended to the remedy (`remedy-notes.ts`).
  * 3. If a path exists only for the services of a fleet, the remedy is replaced (`fleet-paths.ts`).
  * 4. The flags of the failed command are added to the suggested commands (`suggested-commands.ts`).
@@ -23,6 +23,7 @@ import type { FailedCall } from './failed-call.ts';
 import { explainByFleet } from './fleet-paths.ts';
 import { explainByFolder } from './missing-folder.ts';
 import { addRemedyNotes } from './remedy-notes.ts';
+import { offerStaleBackup } from './stale-backup.ts';
 import { completeSuggestedCommands } from './suggested-commands.ts';
 
 /** Returns the error to report. It includes any errors from the clean-up that followed the original error. */
@@ -36,7 +37,7 @@ async function explain(error: unknown, call: FailedCall, host: Host): Promise<un
   const ofAccess = error.code.startsWith('ETCD_')
     ? await (await import('./missing-access.ts')).explainByAccess(error, call, host)
     : error;
-  const withNotes = addRemedyNotes(await findCause(ofAccess, call.target), call);
+  const withNotes = addRemedyNotes(await findCause(offerStaleBackup(ofAccess, call), call.target), call);
   return completeSuggestedCommands(await explainByFleet(withNotes, call, host), call);
 }
 

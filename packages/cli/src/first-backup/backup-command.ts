@@ -1,4 +1,4 @@
-import { backupSettingFlags } from '../daemon/snapshot-flags.ts';
+import { allowStaleFlag, backupSettingFlags } from '../daemon/snapshot-flags.ts';
 import { when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
@@ -27,6 +27,7 @@ export const backupCommand = defineCommand({
       en: "take the backup with the settings that you give, as this host's daemon would, instead of the settings recorded in the store; `init` passes this flag",
       zh: '所给设置即本机守护进程的设置，取代已记录的设置；由 `init` 设定',
     }),
+    ...allowStaleFlag,
     ...backupSettingFlags,
     ...natsFlags,
     ...natsOpsFlags,

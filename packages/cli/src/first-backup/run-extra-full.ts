@@ -1,7 +1,14 @@
 import { pinFull, takeFull } from '@etcd-ops/actions/backup';
 import { readSummary, type ClusterSpec } from '@etcd-ops/bus';
 import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
-import { connectRequests, claimStateDirOf, HostFilesBackup, takeFullHere } from '@etcd-ops/daemon';
+import {
+  allowingStale,
+  connectRequests,
+  claimStateDirOf,
+  HostFilesBackup,
+  lacksQuorum,
+  takeFullHere,
+} from '@etcd-ops/daemon';
 import { FenceFiles } from '@etcd-ops/writer';
 import { createLogger, missingKeys } from '@etcd-ops/service-kit';
 import { terminalLanguage } from '@etcd-ops/texts';
@@ -11,6 +18,7 @@ import { noteIdleFlags } from '../options/idle-flags.ts';
 import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
+import { say } from '../output/say.ts';
 import { wantedPin, type PinWords } from '../options/wanted-pin.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { readRecordedEtcd, sharesAddress } from '../store/recorded-etcd.ts';
@@ -59,18 +67,26 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
     const because = { en: 'the settings recorded in the store are used', zh: '以已记录的设置为准' };
     noteIdleFlags(given, { sections: ['schedule', 'retention', 'compression', 'alarm'], because });
   }
+  // With a quorum, --allow-stale changes nothing. Without one, a daemon or a fleet cannot take the snapshot, so this process takes it.
+  const allowStale = options.allowStale === true && (await lacksQuorum(cluster, cancel.signal));
+  if (allowStale) {
+    say({
+      en: 'The cluster has no quorum, so the backup is taken from a member that is still running, and is marked as stale.',
+      zh: '集群没有法定人数，因此从仍在运行的成员备份，并将该备份标记为 stale。',
+    });
+  }
   const progress = new ProgressLine(process.stderr, options.progress ?? 'auto');
   const run: BackupRun = { pin, progress, signal: cancel.signal, result: {} };
   try {
-    if (options.nats !== undefined && !likeDaemon) return await takeThroughFleet(cluster, options, run);
+    if (options.nats !== undefined && !likeDaemon && !allowStale) return await takeThroughFleet(cluster, options, run);
     const isPlain = options.encrypt === false && recipientsSpecOf(options) === undefined;
-    const recorded = isPlain ? withoutEncryption(cluster) : await target.forBackup();
+    const recorded = isPlain ? withoutEncryption(cluster) : await target.forBackup({ isEmergency: allowStale });
     const { encryption, store } = recorded;
     if (encryption === undefined && options.encrypt === true) throw missingKeys(cluster.name);
     const spec = hasOwnSettings
-      ? { ...clusterFromOptions(options), store, ...(encryption && { encryption }) }
+      ? { ...clusterFromOptions({ ...options, allowStale }), store, ...(encryption && { encryption }) }
       : recorded;
-    await takeHere(spec, options, run);
+    await takeHere(allowStale ? allowingStale(spec) : spec, options, run);
   } finally {
     const { summary } = run.result;
     if (summary !== undefined) emitFull(cluster, { ...run.result, summary }, { output, progress });

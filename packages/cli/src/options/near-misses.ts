@@ -123,8 +123,11 @@ export const needlessWord: StrayWordRule = (word, command) =>
   /^(?:now|latest|backups?)$/.test(word) ? command : undefined;
 
 /** Recognises a verb that other tools put after a noun, as in `backup list` and `service stop`. */
-export const verbOfOtherTool: StrayWordRule = (word) =>
-  /^(?:list|status|restore|verify|members|deleted)$/.test(word) ? word : commandForWord(word);
+export const verbOfOtherTool: StrayWordRule = (word, command) => {
+  if (/^(?:list|status|restore|verify|members|deleted)$/.test(word)) return word;
+  // On its own, `remove` is taken to mean uninstalling.
+  return commandForWord(word === 'remove' && command !== 'service' ? 'delete' : word);
+};
 
 /**
  * Returns a rule for an unexpected argument that matches the pattern `form`. The rule suggests putting `meant` before the argument. `meant`
@@ -137,13 +140,25 @@ export function valueFor(form: keyof typeof WORD_FORMS, meant: string): StrayWor
   };
 }
 
+interface GuessingCommand {
+  name: string;
+  strayWords?: readonly StrayWordRule[];
+}
+
 /** Given an argument that the command does not accept, suggests the command line that the user may have meant. */
-export function suggestCall(
-  { name, strayWords = [] }: { name: string; strayWords?: readonly StrayWordRule[] },
-  word: string,
-): LocalizedText | undefined {
+export function suggestCall({ name, strayWords = [] }: GuessingCommand, word: string): LocalizedText | undefined {
   const call = strayWords.map((rule) => rule(word, name)).find((meant) => meant !== undefined);
-  return call === undefined
-    ? undefined
-    : { en: `Did you mean \`etcd-ops ${call}\`?`, zh: `是否想写 \`etcd-ops ${call}\`？` };
+  if (call === undefined) return undefined;
+  const { en = '', zh = '' } = TASK_STEPS[call] ?? {};
+  return { en: `Did you mean \`etcd-ops ${call}\`? ${en}`.trimEnd(), zh: `是否想写 \`etcd-ops ${call}\`？${zh}` };
+}
+
+/** Suggests a call for another tool's verb that is followed by names, as in Velero's `backup delete NAME`. */
+export function suggestForVerb(command: GuessingCommand, [verb, name]: readonly string[]): LocalizedText | undefined {
+  if (verb === undefined || name === undefined || command.strayWords?.includes(verbOfOtherTool) !== true) {
+    return undefined;
+  }
+  const meant = verbOfOtherTool(verb, command.name);
+  // In `backup create NAME`, only the name needs a correction.
+  return meant === undefined ? undefined : suggestCall(command, meant === command.name ? name : verb);
 }

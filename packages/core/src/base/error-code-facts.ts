@@ -8,6 +8,10 @@ export interface ErrorCodeFacts {
    */
   exit: number;
   cause: string;
+  /**
+   * What the user can do. No remedy, general or specific, promises that the work resumes or is retried, because a daemon and a command that
+   * exits show the same errors.
+   */
   remedy: Remedy<string>;
   retriable: boolean;
 }

@@ -243,7 +243,7 @@ export const ERROR_CODES = {
     exit: 10,
     cause: 'Another process wrote to the NATS stream that holds the captured changes of this cluster.',
     remedy:
-      'Capture restarts automatically. If this happens again, check that only one daemon or watcher service is configured to capture this cluster.',
+      'If this happens again, check that only one daemon or watcher service is configured to capture this cluster.',
     retriable: true,
   },
   BUS_MESSAGE_INVALID: {
@@ -351,7 +351,7 @@ export const ERROR_CODES = {
     cause:
       'The fence file in the state directory cannot be read, so it is unknown whether this host may write to the repository.',
     remedy:
-      'Check the permissions of the file and its directory, the disk, and the limit on open files. The daemon keeps the changes that it has captured, and retries automatically.',
+      'Check the permissions of the file and its directory, the disk, and the limit on open files. The changes that were captured are kept.',
     retriable: true,
   },
   BACKUP_RUNNING: {
@@ -377,7 +377,7 @@ export const ERROR_CODES = {
     cause:
       'The temporary directory for uploads (the spool) has no space for a snapshot that is waiting to be uploaded.',
     remedy:
-      'Free up space on the disk of the spool directory, or set ETCD_OPS_SPOOL_DIR to a directory on a larger disk. The daemon retries automatically.',
+      'Free up space on the disk of the spool directory, or set ETCD_OPS_SPOOL_DIR to a directory on a larger disk.',
     retriable: true,
   },
   MEMORY_FULL: {
@@ -389,14 +389,14 @@ export const ERROR_CODES = {
   SPOOL_DAMAGED: {
     exit: 12,
     cause: 'A snapshot changed on the local disk before it was uploaded.',
-    remedy: 'Nothing was uploaded, and the daemon retries. Check the disk and the memory of this machine.',
+    remedy: 'Nothing was uploaded. Check the disk and the memory of this machine.',
     retriable: true,
   },
   STOP_TIMED_OUT: {
     exit: 1,
     cause: 'The shutdown timed out while a service was still waiting, most likely for the store, NATS or etcd.',
     remedy: (say) =>
-      `Start the process again; it resumes from the stored backups. ${say.command('check')} tests whether etcd and the backup store can be reached.`,
+      `Start the process again; the stored backups are not affected. ${say.command('check')} tests whether etcd and the backup store can be reached.`,
     retriable: false,
   },
   CANCELLED: {

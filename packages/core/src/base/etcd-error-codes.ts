@@ -23,13 +23,13 @@ export const ETCD_ERROR_CODES = {
   ETCD_COMPACTED: {
     exit: 8,
     cause: 'etcd has compacted the requested revision.',
-    remedy: 'No action is needed. The backups continue from a new full snapshot.',
+    remedy: 'Select a newer revision. Backups need no repair, because they continue from the next full snapshot.',
     retriable: false,
   },
   ETCD_NO_LEADER: {
     exit: 8,
     cause: 'The cluster has no leader.',
-    remedy: 'Restore the quorum; etcd-ops then resumes capturing changes automatically.',
+    remedy: 'Restore the quorum: start the members that are down, or follow docs/operations/quorum-lost.md.',
     retriable: true,
   },
   ETCD_NO_LOGIN: {
@@ -81,7 +81,7 @@ export const ETCD_ERROR_CODES = {
   SNAPSHOT_INCOMPLETE: {
     exit: 8,
     cause: 'The snapshot from etcd is incomplete: the stream ended before the hash that etcd sends last.',
-    remedy: 'The snapshot is retried; nothing was uploaded.',
+    remedy: 'Nothing was uploaded. If this recurs, check the log of the etcd member, and the network.',
     retriable: true,
   },
   UNDELETE_INCOMPLETE: {
@@ -119,8 +119,7 @@ export const ETCD_ERROR_CODES = {
     exit: 8,
     cause:
       "The cluster's history has diverged from the changes that were captured, for example because etcd was restored.",
-    remedy:
-      'The backups automatically continue in a new timeline (a separate backup history). Earlier timelines stay restorable.',
+    remedy: 'The next backup begins a new timeline (a separate backup history). Earlier timelines stay restorable.',
     retriable: false,
   },
 } as const satisfies Record<string, ErrorCodeFacts>;

@@ -75,8 +75,7 @@ export const STORE_ERROR_CODES = {
   STORE_BUSY: {
     exit: 9,
     cause: 'The store is throttling requests, or is temporarily unavailable.',
-    remedy:
-      'The request is retried automatically; if this recurs, lower --upload-bandwidth or the number of clusters per bucket.',
+    remedy: 'If this recurs, lower --upload-bandwidth or the number of clusters per bucket.',
     retriable: true,
   },
   STORE_UNSAFE: {

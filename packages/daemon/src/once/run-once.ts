@@ -266,8 +266,21 @@ async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<numb
     return head.revision;
   } catch (error) {
     if (cluster.snapshots.allowStale === true && isEtcdOpsError(error) && error.retriable) return undefined;
+    // A member has answered the connection, but cannot confirm a read. A command uses this fact to offer --allow-stale.
+    if (isEtcdOpsError(error, 'ETCD_NO_LEADER') || isEtcdOpsError(error, 'ETCD_TIMEOUT')) {
+      Object.assign(error.facts, { quorum: 'lost' });
+    }
     throw error;
   }
+}
+
+export function allowingStale(cluster: ClusterSpec): ClusterSpec {
+  return { ...cluster, snapshots: { ...cluster.snapshots, allowStale: true } };
+}
+
+/** Returns whether a member answers, but can serve only a stale snapshot. */
+export async function lacksQuorum(cluster: ClusterSpec, signal: AbortSignal): Promise<boolean> {
+  return (await readHead(allowingStale(cluster), signal)) === undefined;
 }
 
 async function queueFullTask(bus: Bus, cluster: string): Promise<string> {

@@ -109,8 +109,8 @@ export class StreamGuard {
         zh: `${stateDir} 所在的磁盘只剩下为 etcd 预留的空间`,
       },
       remedy: {
-        en: 'Free up space on the disk of the state directory. If uploads are failing, fix the access to the store. The daemon then resumes capturing changes automatically.',
-        zh: '请释放该磁盘的空间；若上传失败，请修复对存储的访问。之后捕获会自动继续。',
+        en: 'Free up space on the disk of the state directory. If uploads are failing, fix the access to the store.',
+        zh: '请释放该磁盘的空间；若上传失败，请修复对存储的访问。',
       },
       facts: { path: stateDir },
     });

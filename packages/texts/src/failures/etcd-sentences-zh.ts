@@ -25,9 +25,13 @@ export const ETCD_ZH = {
   ETCD_COMPACTED: remote(
     '所需的 revision 已被 etcd 压缩',
     'etcd 已压缩该 revision。',
-    '后续备份将以新的全量备份为基础，无需手动处理。',
+    '请选择更新的 revision。备份无需修复，因为后续备份以下一个全量备份为基础。',
   ),
-  ETCD_NO_LEADER: remote('集群没有 leader', '集群失去了法定人数（quorum）。', '请恢复法定人数；之后会自动继续捕获。'),
+  ETCD_NO_LEADER: remote(
+    '集群没有 leader',
+    '集群失去了法定人数（quorum）。',
+    '请恢复法定人数：启动已停止的成员，或按 docs/zh/operations/quorum-lost.md 操作。',
+  ),
   ETCD_NO_LOGIN: remote(
     '无法登录 etcd',
     '集群没有法定人数（quorum）时，etcd 不校验密码。',
@@ -56,7 +60,11 @@ export const ETCD_ZH = {
   ),
   ETCD_TIMEOUT: remote('etcd 未及时响应', 'etcd 在超时时间内没有响应。', '请检查 etcd 的负载与所设的超时。'),
   ETCD_FAILED: remote('etcd 返回错误', 'etcd 返回了错误。', '请查看 etcd 的错误信息。'),
-  SNAPSHOT_INCOMPLETE: remote('快照数据流不完整', '快照数据流在末尾哈希之前中断。', '会自动重试；没有保存任何内容。'),
+  SNAPSHOT_INCOMPLETE: remote(
+    '快照数据流不完整',
+    '快照数据流在末尾哈希之前中断。',
+    '没有上传任何内容。若反复出现，请检查该 etcd 成员的日志以及网络。',
+  ),
   UNDELETE_INCOMPLETE: remote(
     '未能全部恢复到运行中的集群',
     '部分内容未能写入、已被其他客户端修改，或写入后又被删除。',
@@ -85,6 +93,6 @@ export const ETCD_ZH = {
   CLUSTER_FORKED: remote(
     '集群的历史与已捕获的历史分叉',
     '集群当前的历史不是已捕获数据的延续。',
-    '会自动开始新的时间线；之前的时间线仍可恢复。',
+    '下一次备份会开始新的时间线；之前的时间线仍可恢复。',
   ),
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;

@@ -118,7 +118,7 @@ const IN_USE: FailureSentences = {
       : `仓库 ${cluster} 正被 ${host} 上的守护进程使用，它备份的是集群 ${clusterId}`,
   why: '另一个守护进程正以同一名称备份它的集群，两者可能不是同一个集群。',
   remedy: ({ minutes }) =>
-    `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在那个守护进程上传下一个增量备份后重试。${minutes === undefined ? '' : `若那个守护进程已停止运行，最迟 ${minutes} 分钟后会自动故障转移。`}`,
+    `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在那个守护进程上传下一个增量备份后重试。${minutes === undefined ? '' : `若那个守护进程已停止运行，其租约最迟在 ${minutes} 分钟后到期。`}`,
 };
 
 /** Failures that concern the state of the backups, or the target of a restore or a mirror. */
@@ -244,7 +244,7 @@ const GENERAL = {
   BUS_FENCED: {
     what: '该集群的事件流中出现了另一个进程写入的消息',
     why: '有两个进程同时写入该事件流。',
-    remedy: '写入会自动恢复；若反复出现，请检查是否只配置了一个 owner。',
+    remedy: '若反复出现，请检查是否只配置了一个 owner。',
   },
   BUS_MESSAGE_INVALID: {
     what: '收到的消息不符合格式',
@@ -324,7 +324,7 @@ const GENERAL = {
     what: ({ path, ownHost }) =>
       `${ownHost === undefined ? '本机' : `主机 ${ownHost} `}已暂停写入仓库，因为无法读取隔离文件${at(path)}`,
     why: '无法读取状态目录中的隔离文件，因此无法确定本机是否可以写入仓库。',
-    remedy: '请检查该文件及其目录的权限、磁盘，以及打开文件数的上限。守护进程会保留已捕获的变更，并自动重试。',
+    remedy: '请检查该文件及其目录的权限、磁盘，以及打开文件数的上限。已捕获的变更会保留。',
   },
   BACKUP_RUNNING: {
     what: ({ path }) => `另一个 \`snapshot --once\` 正在运行${at(path)}`,
@@ -345,7 +345,7 @@ const GENERAL = {
   SPOOL_FULL: {
     what: ({ path }) => `快照暂存目录空间不足${at(path)}`,
     why: '快照上传前需先写入本地磁盘，但磁盘空间不足。',
-    remedy: '请释放该磁盘的空间，或将 ETCD_OPS_SPOOL_DIR 设为更大磁盘上的目录；守护进程会自动重试。',
+    remedy: '请释放该磁盘的空间，或将 ETCD_OPS_SPOOL_DIR 设为更大磁盘上的目录。',
   },
   MEMORY_FULL: {
     what: '内存不足',
@@ -355,12 +355,12 @@ const GENERAL = {
   SPOOL_DAMAGED: {
     what: ({ path }) => `暂存的快照文件已损坏${at(path)}`,
     why: '待上传的快照与写入本地磁盘时的内容不一致。',
-    remedy: '没有上传任何内容，守护进程会自动重试；请检查本机的磁盘和内存。',
+    remedy: '没有上传任何内容；请检查本机的磁盘和内存。',
   },
   STOP_TIMED_OUT: {
     what: '未能在规定时间内停止',
     why: '停止的时限已到，仍有服务在等待，多半是在等存储、NATS 或 etcd。',
-    remedy: (_, say) => `请重新启动：它会从已保存的内容继续。${say.command('check')} 可检查 etcd 与存储。`,
+    remedy: (_, say) => `请重新启动；已保存的备份不受影响。${say.command('check')} 可检查 etcd 与存储。`,
   },
   CANCELLED: { what: '操作已取消', why: '操作被取消。', remedy: '若非本意，请重新运行。' },
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;

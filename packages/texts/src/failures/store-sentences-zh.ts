@@ -85,7 +85,7 @@ export const STORE_ZH = {
   STORE_BUSY: {
     what: '存储繁忙',
     why: '存储要求减少请求，或暂时不可用。',
-    remedy: '会自动重试；若反复出现，请降低 --upload-bandwidth 或减少每个 bucket 的集群数。',
+    remedy: '若反复出现，请降低 --upload-bandwidth 或减少每个 bucket 的集群数。',
   },
   STORE_UNSAFE: {
     what: '存储不适合保存备份',

@@ -25,13 +25,13 @@ export function repositoryInUse(
   // Equal cluster ids do not prove that the clusters are the same, because separate clusters that use etcd's default names get the same id.
   const isMaybeSame = record.clusterId === own.clusterId;
   const remedyStart = isMaybeSame
-    ? 'If both daemons back up the same cluster, this daemon also starts backing it up after the other daemon has uploaded its next changes. Otherwise, give'
+    ? 'If both daemons back up the same cluster, wait until the other daemon has uploaded its next changes. Otherwise, give'
     : 'Give';
   return new EtcdOpsError('REPOSITORY_IN_USE', {
     message: `The repository ${cluster} in ${store.description} is in use by another daemon, which backs up ${describeWriter(record)}. This daemon is configured for ${describeWriter(own)}${fence ? ', and is fenced (blocked from writing backups)' : ''}`,
     remedy: fence
       ? remedyOfFence(cluster, fence)
-      : `${remedyStart} the cluster that does not belong in this repository a different name: --cluster-name ${cluster}-2. If the other daemon has already stopped, this daemon takes over automatically, at most ${minutes} min after the other daemon was last active.`,
+      : `${remedyStart} the cluster that does not belong in this repository a different name: --cluster-name ${cluster}-2. If the other daemon has already stopped, wait for its lease to expire, at most ${minutes} min after it was last active.`,
     facts: {
       cluster,
       host: record.host,

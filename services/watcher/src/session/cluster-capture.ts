@@ -487,8 +487,8 @@ function explainNewClusterId(error: unknown): never {
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: { en: 'etcd reports a new cluster id', zh: 'etcd 返回了新的集群 ID' },
     remedy: {
-      en: 'This is expected after a restore. etcd-ops reconnects automatically.',
-      zh: '恢复之后出现此情况属于正常，etcd-ops 会自动重新连接。',
+      en: 'This is expected after a restore.',
+      zh: '恢复之后出现此情况属于正常。',
     },
     cause: error,
   });
