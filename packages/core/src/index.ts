@@ -136,6 +136,7 @@ export { cancelled, monotonicMs, pause, SLEEP_MS_MAX, systemClock, type Clock } 
 export { endsWithin, pollUntil, readUntil, repeatEvery, withTimeout } from './base/waiting.ts';
 export { WAL_FILE_BYTES, WAL_START_BYTES } from './disk/wal-size.ts';
 export { backoffMs, nextBackoffMs } from './base/backoff.ts';
+export { exposedGc } from './base/exposed-gc.ts';
 export { containerMemoryLimit } from './base/container-memory.ts';
 export { isInSecretFolder, secretFolderPrefix } from './disk/secret-folder.ts';
 export { ignoreHangUp, ignoresHangUp, likeNohup } from './base/hang-up.ts';

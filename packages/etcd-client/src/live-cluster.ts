@@ -24,6 +24,9 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       for await (const page of throttled(keys.readPages(wanted), clock)) found.push(...page);
       return byName(found);
     },
+    readPages: async function* (wanted) {
+      for await (const page of throttled(keys.readPages(wanted), clock)) yield byName(page);
+    },
     scan: async function* (prefix, { keysOnly = false } = {}) {
       const pages = keys.scan(prefix, { keysOnly, valuesMax: PAGE_VALUES_MAX });
       for await (const page of throttled(pages, clock)) yield byName(page);

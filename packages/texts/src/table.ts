@@ -18,7 +18,7 @@ export function renderTable(
 ): string {
   const rows = rawRows.map((row) => row.map(visible));
   const widths = headings.map((heading, column) =>
-    Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[column] ?? ''))),
+    rows.reduce((width, row) => Math.max(width, displayWidth(row[column] ?? '')), displayWidth(heading)),
   );
   // A column is numeric if every cell is a number, optionally with a unit, as in `1,234`, `1.5 MB` or `12 ms`.
   const isNumeric = headings.map(

@@ -1,5 +1,5 @@
 import type { Moment, MomentCacheOptions } from '@etcd-ops/core';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { LocalReads } from './local-reads.ts';
 import type { ClusterSource } from './sources/cluster-source.ts';
 
@@ -25,6 +25,8 @@ async function planKeys(count: number): Promise<unknown> {
 }
 
 test('refuses plans that would take most of the memory of a restorer, alone or together', async () => {
+  const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(512 * 1024 ** 2);
+  onTestFinished(() => limit.mockRestore());
   await expect(planKeys(5)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' });
   const together = await Promise.allSettled([planKeys(3), planKeys(3)]);
   expect(together.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected']);

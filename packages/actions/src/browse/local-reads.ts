@@ -1,4 +1,5 @@
 import { EtcdOpsError, keyBytes, type MomentCacheOptions, sendWarnings, type StoredMoment } from '@etcd-ops/core';
+import { LISTED_KEYS_MAX } from './schemas/common.ts';
 import type { Activity, ActivityQuery, Cluster, Timeline } from './schemas/timeline.ts';
 import type { Deleted, DeletedQuery } from './schemas/deleted.ts';
 import type {
@@ -16,7 +17,7 @@ import type { PlanRequest, UndeleteSummary } from './schemas/undelete-plan.ts';
 import type { SnapshotPlan, SnapshotState } from './schemas/snapshots.ts';
 import type { Usage, UsageQuery } from './schemas/usage.ts';
 import { fieldChanges } from '@etcd-ops/kubernetes/objects';
-import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { describeHistory } from './keys/describe-history.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { hasSameValue } from './keys/key-tree.ts';
@@ -164,7 +165,7 @@ export class LocalReads implements Reads {
     };
     const repository = await requireOwnRepository(this.#source(cluster));
     if (keysOf === undefined) return await listDeleted(request, repository, {});
-    const list = await listDeleted({ ...request, limit: 0 }, repository, { namesAllKeys: true });
+    const list = await listDeleted({ ...request, limit: 0 }, repository, { namedKeysMax: LISTED_KEYS_MAX });
     const deletions = list.deletions.filter(({ id, accident }) => id === keysOf || accident?.id === keysOf);
     return { ...list, deletions, total: deletions.length };
   }
@@ -181,7 +182,7 @@ export class LocalReads implements Reads {
     }
     const request = undeleteRequestAt(momentRef, body);
     // The plan's memory is taken from a budget that all requests of this process share.
-    using memory = SERVICE_PLANS.begin();
+    using memory = PLAN_MEMORY.begin();
     return await this.#moments.use(this.#source(momentRef.cluster), now, (moment) =>
       this.withBackups(momentRef, body, async ({ backups, flags }) => {
         const target = { kind: 'backup' as const, moment };
@@ -218,7 +219,7 @@ export class LocalReads implements Reads {
 
   /** Reads the keys and values for an undelete, for a console that can reach the running cluster but cannot read the backups. */
   async keysToUndelete(momentRef: MomentRef, body: PlanRequest): Promise<SentKeys> {
-    using memory = SERVICE_PLANS.begin();
+    using memory = PLAN_MEMORY.begin();
     return await this.withBackups(momentRef, body, async ({ backups }) =>
       sendKeys(await readSavedKeys(undeleteRequestAt(momentRef, body), { backups, memory })),
     );

@@ -1,7 +1,7 @@
 import type { DeletedList, ValueComparison } from '@etcd-ops/bus';
 import { isEtcdOpsError, type Moment } from '@etcd-ops/core';
 import { needsComparison } from '@etcd-ops/texts';
-import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { compareValues } from '../undelete/compare-values.ts';
 import type { SearchContext } from '../undelete/search-deletions.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
@@ -29,7 +29,7 @@ export async function compareDeletions(
   let newest: Promise<Moment> | undefined;
   const compareOne = async (deletion: string, timeline: number): Promise<ValueComparison> => {
     await using own = new AsyncDisposableStack();
-    using memory = SERVICE_PLANS.begin();
+    using memory = PLAN_MEMORY.begin();
     try {
       newest ??= reach(opened).open({ revision: list.revision, timeline: list.timeline });
       const target = { kind: 'backup' as const, moment: await newest };

@@ -31,13 +31,13 @@ export async function deletionIds(request: UndeleteRequest, context: SearchConte
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE or REVISION_NOT_RESTORABLE if the backups do not cover the whole period.
  */
 async function idsSince(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
-  const { backups, cluster, encryption, signal } = context;
+  const { backups, cluster, encryption, memory, signal } = context;
   const head = await cluster?.head();
   const list = async () => {
     // The argument asks for a repository that can be searched. With it, the result is never undefined.
     const repository = (await backups.repository(true))!;
     // A limit of 0 lists all deletions.
-    return { repository, ...(await listDeleted({ ...request, limit: 0 }, repository, { encryption, signal })) };
+    return { repository, ...(await listDeleted({ ...request, limit: 0 }, repository, { encryption, memory, signal })) };
   };
   let found = await list();
   const timeline = found.repository.inventory.timelines.at(-1)!;

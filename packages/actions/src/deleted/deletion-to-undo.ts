@@ -82,9 +82,9 @@ async function findById(
   // The argument asks for a repository that can be searched. With it, the result is never undefined.
   const repository = (await context.backups.repository(true))!;
   const { store, inventory, identities } = repository;
-  const { signal } = context;
+  const { signal, memory } = context;
   const requestedRegistries = givenRegistries(request);
-  const options = { identities, signal, timeline: request.timeline, registryPrefixes: requestedRegistries };
+  const options = { identities, signal, memory, timeline: request.timeline, registryPrefixes: requestedRegistries };
   const located = await findDeletionById(store, inventory, accidentPartId ?? id, options);
   if (located === undefined) {
     const pin = inventory.retention?.pins.find(({ record }) => record.deletion === (accidentPartId ?? id));
@@ -113,17 +113,18 @@ async function findById(
     return namespaces.has(object?.namespace ?? '') || crdNames.has(`${object?.plural}.${object?.group}`);
   };
   const hasNamespaceOrCrd = namespaces.size + crdNames.size > 0;
+  // A deletion that does not fit into memory is incomplete. Its whole top-level folder is counted, to name a limit that is enough.
+  const isCounted = memory?.isOver === true;
   const isWanted = (key: string): boolean =>
-    (keys.has(key) || (hasNamespaceOrCrd && isInNamespaceOrCrd(key))) && isSelected(key);
-  const range = rangeOfPrefix(commonFolder([...keys]));
+    (isCounted || keys.has(key) || (hasNamespaceOrCrd && isInNamespaceOrCrd(key))) && isSelected(key);
+  const folder = commonFolder([...keys]);
+  const range = rangeOfPrefix(isCounted ? folder.slice(0, folder.indexOf('/', 1) + 1) : folder);
   const keyRanges = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
   const ranges = hasNamespaceOrCrd ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : keyRanges();
   const members = (await withLastValues(deletion, history, range)).filter(({ key }) => isWanted(key));
   // `target` names the result: the key itself, the common folder of several plain keys, or the name of the deleted object.
   const target =
-    what === 'keys' || what === 'key'
-      ? deletion.firstKey.slice(0, what === 'key' ? undefined : commonFolder([...keys]).length)
-      : name;
+    what === 'keys' || what === 'key' ? deletion.firstKey.slice(0, what === 'key' ? undefined : folder.length) : name;
   const targetOf = (key: string): string | undefined => (isWanted(key) ? target : undefined);
   // Encryption at rest hides owner references, so the dependents that Kubernetes removed are guessed from the other removals nearby.
   const others = located.neighbours.flatMap(({ removals }) => removals).filter(({ removal }) => !isWanted(removal.key));

@@ -22,7 +22,7 @@ interface Surroundings {
   timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];
-  namesAllKeys: boolean;
+  namedKeysMax: number | undefined;
 }
 
 /**
@@ -31,7 +31,7 @@ interface Surroundings {
  */
 export async function describeDeletions(
   shown: readonly ListedDeletion[],
-  { all, accidents, unread, timeline, restorable, pins, namesAllKeys }: Surroundings,
+  { all, accidents, unread, timeline, restorable, pins, namedKeysMax }: Surroundings,
 ): Promise<ListedDeletionFacts[]> {
   // A key may have been deleted again later. Whether it exists now depends on its last removal.
   const lastRemovalByKey = new Map<string, SummaryRemoval>();
@@ -67,9 +67,9 @@ export async function describeDeletions(
       ...nameDeletion(deletion),
       kind,
       ...countsOf(deletion),
-      examples: (namesAllKeys ? deletion.removals : lastingOf(deletion).slice(0, EXAMPLES_MAX)).map(({ removal }) =>
-        latin1KeyText(removal.key),
-      ),
+      examples: (namedKeysMax === undefined ? lastingOf(deletion) : deletion.removals)
+        .slice(0, namedKeysMax ?? EXAMPLES_MAX)
+        .map(({ removal }) => latin1KeyText(removal.key)),
       revision,
       lastRevision,
       ...(deletion.timeline === timeline ? {} : { timeline: deletion.timeline }),

@@ -1,6 +1,7 @@
 import type { DeletedList, DeletedRequest as DeletedMessage } from '@etcd-ops/bus';
 import { lineageOf, openLineage, restorableRanges, timelineLeftOut, type TimelineInventory } from '@etcd-ops/core';
 import { deletionsSince, type ListedDeletion } from '@etcd-ops/undo/deletions';
+import { withinMemory } from '@etcd-ops/undo/undelete';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { describeDeletions } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
@@ -12,11 +13,11 @@ export type DeletedRequest = Omit<DeletedMessage, 'cluster' | 'destination'>;
 const SINCE_MS = 86_400_000;
 const LIMIT = 50;
 
-export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'signal'> {
+export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'signal' | 'memory'> {
   /** Reports the progress of reading the deltas that have no deletion summary. */
   onBytes?: ((done: number, total: number) => void) | undefined;
-  /** Lists every deleted key in `examples`. */
-  namesAllKeys?: boolean;
+  /** Lists up to this many keys of each deletion in `examples`, including routine removals. */
+  namedKeysMax?: number;
 }
 
 /**
@@ -25,6 +26,15 @@ export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'sign
  * @throws EtcdOpsError NO_BACKUP, IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED; SelectionError.
  */
 export async function listDeleted(
+  request: DeletedRequest,
+  repository: BackupRepository,
+  context: DeletedContext,
+): Promise<DeletedList> {
+  using part = context.memory?.part();
+  return await withinMemory(part, (memory) => readList(request, repository, { ...context, memory }));
+}
+
+async function readList(
   request: DeletedRequest,
   repository: BackupRepository,
   context: DeletedContext,
@@ -67,7 +77,7 @@ export async function listDeleted(
     total: wanted.length,
     deltaBytes: found.deltaBytes,
     deletions: await describeDeletions(wanted.slice(0, limit || undefined), {
-      namesAllKeys: context.namesAllKeys === true,
+      namedKeysMax: context.namedKeysMax,
       all: found.deletions,
       accidents: found.accidents,
       unread: found.unread,

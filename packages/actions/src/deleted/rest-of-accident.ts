@@ -72,7 +72,7 @@ function newestOfEach({ byTarget }: FoundDeletions): Deletion[] {
 async function locateAccidents(
   found: FoundDeletions,
   { store, inventory, identities }: FoundDeletions['repository'],
-  { signal }: SearchContext,
+  { signal, memory }: SearchContext,
 ): Promise<LocatedDeletion[]> {
   const { history, selected } = found;
   const located: LocatedDeletion[] = [];
@@ -82,7 +82,7 @@ async function locateAccidents(
     if (located.some((one) => removalsIn(one).some(({ removal }) => removal.began === revision + 1))) continue;
     const timeline = inventory.timelines.find((one) => one.timeline === history.timelineOf(revision));
     if (timeline === undefined || searches++ >= ACCIDENTS_MAX) continue;
-    const options = { timeline, identities, signal, registryPrefixes: selected.registryPrefixes };
+    const options = { timeline, identities, signal, memory, registryPrefixes: selected.registryPrefixes };
     const one = await findDeletionAt(store, inventory, revision + 1, options);
     if (one !== undefined) located.push(one);
   }
@@ -95,6 +95,7 @@ export function describeAccidents(
   keys: readonly DecodedKey[],
   { deletion = '' }: UndeleteRequest,
 ): NonNullable<UndeleteResult['accidents']> {
+  if (located.length === 0) return [];
   const readKeys = new Set(keys.map(({ key }) => key.toString('latin1')));
   // An id of a single deletion, and the empty id of a request without `deletion`, both add undefined to this set.
   const namedAccidents = new Set(deletion.split(',').map((id) => partOfAccidentId(id.trim().toLowerCase())));

@@ -1,10 +1,18 @@
-import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core';
-import type { LiveKey, RangeSelection } from '@etcd-ops/undo/undelete';
+import { keyAfter, prefixRange, type Moment } from '@etcd-ops/core';
+import { locateIn } from '@etcd-ops/kubernetes/objects';
+import {
+  DECODED_FACTOR,
+  livePages,
+  memoryOfLive,
+  memoryOfName,
+  withinMemory,
+  type LiveKey,
+  type RangeSelection,
+} from '@etcd-ops/undo/undelete';
 import type { LocalRollbackContext } from './rollback-request.ts';
 
-/** The limit on the total size of the live values. They are all kept in memory, like the backed-up values. */
-const LIVE_BYTES_MAX = 1024 ** 3;
-const KEY_OVERHEAD_BYTES = 300;
+/** The memory that a live key takes in the steps and the report of a rollback, and while the present is pinned. */
+const CHANGE_BYTES = 450;
 const KEYS_PER_READ = 1_000;
 
 /**
@@ -44,6 +52,26 @@ export async function versionsIn(moment: Pick<Moment, 'keys'>, scope: KeyScope):
   return versions;
 }
 
+/** Returns whether a backed-up state has exactly these versions of the selected keys. */
+export async function hasVersions(
+  moment: Pick<Moment, 'keys'>,
+  scope: KeyScope,
+  wanted: KeyVersions,
+): Promise<boolean> {
+  const { ranges, isSelected } = rangeSelection(scope);
+  // Ranges may overlap, so the keys cannot simply be counted.
+  const unseen = new Set(wanted.keys());
+  for (const range of ranges) {
+    for await (const { key, modRevision } of moment.keys(range)) {
+      const name = key.toString('latin1');
+      if (!isSelected(name)) continue;
+      if (wanted.get(name) !== modRevision) return false;
+      unseen.delete(name);
+    }
+  }
+  return unseen.size === 0;
+}
+
 /** Reads the mod revisions of the selected keys from the running cluster. Revision 0 means the current one. */
 export async function liveVersions(
   { keys }: LocalRollbackContext['cluster'],
@@ -67,26 +95,56 @@ export async function liveVersions(
 
 /**
  * Reads the selected keys of the running cluster.
+ * @param revision The revision to roll back to.
  * @throws EtcdOpsError LIMIT_EXCEEDED or PLANS_BUSY when they do not fit into memory.
  */
 export async function readLive(
   scope: KeyScope,
-  { cluster, memory }: LocalRollbackContext,
+  revision: number,
+  { cluster, memory: share }: LocalRollbackContext,
 ): Promise<Map<string, LiveKey>> {
-  const live = new Map<string, LiveKey>();
-  let bytes = 0;
-  const add = (page: ReadonlyMap<string, LiveKey>): void => {
-    for (const [name, current] of page) {
-      memory?.take(KEY_OVERHEAD_BYTES + name.length + current.value.length);
-      if ((bytes += name.length + current.value.length) > LIVE_BYTES_MAX) throw tooMuch();
-      live.set(name, current);
+  return await withinMemory(share, async (memory) => {
+    const live = new Map<string, LiveKey>();
+    let count = 0;
+    for await (const page of selectedPages(scope, cluster)) {
+      for (const [name, current] of page) {
+        const isChangedObject = current.modRevision > revision && locateIn(name, scope.registryPrefixes) !== undefined;
+        const decodedBytes = isChangedObject ? current.value.length * DECODED_FACTOR : 0;
+        count++;
+        if (memory.take(memoryOfLive(name, current) + CHANGE_BYTES + memoryOfName(name) + decodedBytes)) {
+          live.set(name, current);
+        }
+      }
+      if (memory.isOver) break;
     }
-  };
-  if (scope.isSelected === undefined) {
-    for (const prefix of scope.prefixes) for await (const page of cluster.store.scan(prefix)) add(page);
-    add(await cluster.store.read(scope.keys));
-  } else for await (const page of readNamed([...(await liveVersions(cluster, scope)).keys()], cluster)) add(page);
-  return live;
+    if (!memory.isOver || count === 0) return live;
+    // The other values are not read, to spare etcd. They are assumed to have the same size.
+    let total = scope.keys.length;
+    for await (const names of selectedNames(scope, cluster)) total += names.length;
+    memory.take(Math.ceil((Math.max(0, total - count) * memory.bytes) / count));
+    return live;
+  });
+}
+
+async function* selectedPages(
+  scope: KeyScope,
+  cluster: LocalRollbackContext['cluster'],
+): AsyncGenerator<ReadonlyMap<string, LiveKey>, void, undefined> {
+  if (scope.isSelected === undefined) for (const prefix of scope.prefixes) yield* cluster.store.scan(prefix);
+  else for await (const keys of selectedNames(scope, cluster)) yield* livePages(cluster.store, keys);
+  yield* livePages(cluster.store, scope.keys);
+}
+
+/** Yields the selected keys below the prefixes, without their values. */
+async function* selectedNames(
+  { prefixes, isSelected = () => true }: KeyScope,
+  { keys }: LocalRollbackContext['cluster'],
+): AsyncGenerator<Buffer[], void, undefined> {
+  for (const prefix of prefixes) {
+    for await (const page of keys.scan(prefix, { keysOnly: true, revision: 0 })) {
+      yield page.map(({ key }) => key).filter((key) => isSelected(key.toString('latin1')));
+    }
+  }
 }
 
 /** Reads keys by their names, in batches. */
@@ -97,17 +155,4 @@ export async function* readNamed(
   for (let start = 0; start < names.length; start += KEYS_PER_READ) {
     yield await store.read(names.slice(start, start + KEYS_PER_READ).map((name) => Buffer.from(name, 'latin1')));
   }
-}
-
-function tooMuch(): EtcdOpsError {
-  return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: {
-      en: `The selected keys in the cluster are together larger than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
-      zh: `集群中所选的 key 超过 ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
-    },
-    remedy: {
-      en: 'Split the rollback into several smaller ones, by namespace, kind or prefix.',
-      zh: '请按命名空间、类型或前缀分批回滚。',
-    },
-  });
 }

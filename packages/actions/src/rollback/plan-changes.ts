@@ -9,7 +9,7 @@ import {
   type RollbackRemoval,
   type RollbackStep,
 } from '@etcd-ops/undo/rollback';
-import { isProtectedKey, openValue, type LeftOutKey } from '@etcd-ops/undo/undelete';
+import { isProtectedKey, openValue, reservingStore, type LeftOutKey } from '@etcd-ops/undo/undelete';
 import { momentSource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
@@ -72,7 +72,15 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     isRelease: release !== undefined,
     isNamed: (kind ?? keys) !== undefined,
   };
-  const input = { saved: saved.keys, selected: live, moment: saved.moment, store, options, nowMs: Date.now() };
+  const reserving = reservingStore(store, context.memory);
+  const input = {
+    saved: saved.keys,
+    selected: live,
+    moment: saved.moment,
+    store: reserving,
+    options,
+    nowMs: Date.now(),
+  };
   const { objects, otherCluster, ...plan }: ServedSteps =
     'served' in cluster
       ? await planThroughApi(input, { request, saved, served: cluster.served }, context)

@@ -1,4 +1,4 @@
-import type { TargetStore } from '@etcd-ops/undo/undelete';
+import { livePages, type LiveKey, type PagedStore, type TargetStore } from '@etcd-ops/undo/undelete';
 import type { KeyScope } from './key-scope.ts';
 
 /** Below this number of keys, reading them one by one is as fast as a range scan. */
@@ -20,21 +20,24 @@ export interface PlannedScope {
  */
 export function plannedKeys(
   { scope, scopeKeysMax }: PlannedScope,
-  store: Pick<TargetStore, 'read' | 'scan'>,
+  store: PagedStore & Pick<TargetStore, 'scan'>,
   { keysOnly = false } = {},
-): Pick<TargetStore, 'read'> {
+): PagedStore {
   const [prefix] = scope.isSelected === undefined && scope.prefixes.length === 1 ? scope.prefixes : [];
-  const read: TargetStore['read'] = async (keys) => {
+  async function* readPages(keys: readonly Buffer[]): AsyncGenerator<ReadonlyMap<string, LiveKey>, void, undefined> {
     const isLargePart = keys.length >= Math.max(SCANNED_KEYS_MIN, scopeKeysMax / NAME_COST);
-    if (prefix === undefined || !isLargePart) return await store.read(keys);
+    if (prefix === undefined || !isLargePart) return yield* livePages(store, keys);
     const [start, wanted] = [prefix.toString('latin1'), new Set(keys.map((key) => key.toString('latin1')))];
     // Objects that depend on a selected one may be outside the prefix.
-    const outside = [...wanted].filter((name) => !name.startsWith(start));
-    const live = await store.read(outside.map((name) => Buffer.from(name, 'latin1')));
-    for await (const page of store.scan(prefix, { keysOnly })) {
-      for (const [name, current] of page) if (wanted.has(name)) live.set(name, current);
-    }
+    const outside = [...wanted].filter((name) => !name.startsWith(start)).map((name) => Buffer.from(name, 'latin1'));
+    yield* livePages(store, outside);
+    for await (const page of store.scan(prefix, { keysOnly }))
+      yield new Map([...page].filter(([name]) => wanted.has(name)));
+  }
+  const read: TargetStore['read'] = async (keys) => {
+    const live = new Map<string, LiveKey>();
+    for await (const page of readPages(keys)) for (const [name, current] of page) live.set(name, current);
     return live;
   };
-  return { read };
+  return { read, readPages };
 }

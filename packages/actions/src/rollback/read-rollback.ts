@@ -1,5 +1,5 @@
 import { isEtcdOpsError, type Moment } from '@etcd-ops/core';
-import type { LeftOutKey, LiveKey } from '@etcd-ops/undo/undelete';
+import { withinMemory, type LeftOutKey, type LiveKey } from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { SeenRevision } from '../undelete/changing-keys.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
@@ -34,6 +34,10 @@ export interface RollbackSides {
  * the backups are a file or belong to another cluster.
  */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
+  return await withinMemory(context.memory, (memory) => readSides(request, { ...context, memory }));
+}
+
+async function readSides(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
   const head = { ...(await cluster.head()), seenMs: performance.now() };
   // The argument `false` returns undefined for a file or another tool's backups.
@@ -93,7 +97,7 @@ async function readLastChange(
   const keys =
     saved === undefined
       ? await readAt(await backups.open({ revision: revision!, timeline }), request, backedUpTo, context)
-      : { scope, saved, live: await readLive(scope, context), unknown: [] };
+      : { scope, saved, live: await readLive(scope, saved.moment.facts.revision, context), unknown: [] };
   // Check that the key has not changed during the wait for the backups. Otherwise the rollback would undo that new change too.
   if (resumedRevision === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
     throw planOutdated('ROLLBACK_INCOMPLETE');
@@ -111,7 +115,7 @@ async function readAt(
   const selected = await selectScope(request, async () => moment, context);
   const isSameHistory = backedUpTo !== undefined && backedUpTo.timeline === moment.facts.timeline;
   const { scope: found, unknown } = await withReleases(selected, request, { ...context, moment, isSameHistory });
-  const live = await readLive(found, context);
+  const live = await readLive(found, moment.facts.revision, context);
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
   const selection = { ...rangeSelection(scope), kinds: selected.kinds, otherRegistries: selected.otherRegistries };
   const saved = await readSelected(request, { moment, selection, keepsDeleting: true }, searchContextOf(context));

@@ -13,7 +13,7 @@ import { isVolatile } from '@etcd-ops/undo/rollback';
 import { isProtectedKey } from '@etcd-ops/undo/undelete';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { awaitBackups, endOfBackups } from './await-backups.ts';
-import { liveVersions, versionsIn, type KeyScope, type KeyVersions } from './key-scope.ts';
+import { hasVersions, liveVersions, type KeyScope } from './key-scope.ts';
 import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 import type { UndoPoint } from './rollback-result.ts';
 
@@ -151,24 +151,19 @@ async function backedUpPresent(
   const stableScope = await withoutVolatileKeys(scope, request);
   const head = await cluster.head();
   const live = await liveVersions(cluster, stableScope, head.revision);
-  const backupMatches = async (
-    point: { revision: number; timeline: number },
-    wanted: KeyVersions,
-  ): Promise<boolean> => {
-    const stored = await versionsIn(await backups.open(point), stableScope);
-    return stored.size === wanted.size && [...wanted].every(([name, revision]) => stored.get(name) === revision);
-  };
+  const backupMatches = async (point: { revision: number; timeline: number }): Promise<boolean> =>
+    await hasVersions(await backups.open(point), stableScope, live);
   // Try the newest backup first, if no selected key was written after it. A deletion would not show in `live`, so it is still compared.
   const known = endOfBackups((await backups.repository(true))!);
   const newest = { revision: known.revision, timeline: known.timeline };
   const mayBeCurrent =
     known.revision < head.revision && [...live.values()].every((revision) => revision <= known.revision);
-  if (mayBeCurrent && (await backupMatches(newest, live))) return newest;
+  if (mayBeCurrent && (await backupMatches(newest))) return newest;
   // Otherwise wait until the backups reach the cluster's revision.
   const end = await awaitBackups(head.revision, request, context);
   if (end.revision < head.revision) throw notBackedUp(end.revision, head.revision);
   const point = { revision: end.restorableFrom(head.revision), timeline: end.timeline };
-  if (await backupMatches(point, live)) return point;
+  if (await backupMatches(point)) return point;
   throw notBackedUp(end.revision, head.revision);
 }
 

@@ -19,8 +19,6 @@ export interface LocalRollbackContext extends UndoContext<RollbackResult> {
   cluster: TargetCluster | ServedTarget;
   /** The API server's keys for encryption at rest. */
   encryption?: UndeleteOptions['encryption'];
-  /** The memory budget that is shared by all plans in progress. It is set in a process that also serves other requests. */
-  memory?: { take: (bytes: number) => void } | undefined;
 }
 
 /** The context of a rollback that runs in this process, and writes through an API server instead of etcd. */

@@ -29,7 +29,10 @@ export type UndoPoint = NonNullable<RollbackResult['undo']>;
 
 /** Returns the keys and names that should have been rolled back, but were not. */
 export function keysNotRolledBack({ changes, remaining = [], ...result }: RollbackResult): string[] {
-  const returns = changes.flatMap(({ action, ...change }) => (action === 'delete' ? [] : [{ ...change, action }]));
+  // Of the planned writes, only those with a guessed TTL count as missing.
+  const returns = changes
+    .filter(({ guessedTtlSeconds }) => guessedTtlSeconds !== undefined)
+    .flatMap(({ action, ...change }) => (action === 'delete' ? [] : [{ ...change, action }]));
   return [...missingKeys({ ...result, returns }), ...remaining.map(({ key }) => key)];
 }
 

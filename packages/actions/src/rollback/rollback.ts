@@ -93,14 +93,15 @@ async function planInProcess(
   // An option that does not work through an API server is rejected before anything is read.
   if ('api' in context) rollbackApiOptions(request);
   const cluster = 'api' in context ? await ServedTarget.open(request, context) : context.cluster;
-  const local = { ...context, cluster };
+  const local = { ...context, cluster, memory: context.memory?.part() };
   const toLoadedPlan = (plan: PlannedChanges): LoadedPlan<RollbackRequest, RollbackResult> => ({
     request,
     result: plan.result,
     confirmation: plan.confirmation,
     moment: describeMoment(plan.saved.moment.facts),
     asApproved: async (approved) => toLoadedPlan(await withoutBusyChanges(plan, approved, local)),
-    refresh: () => planInProcess(request, context),
+    // The new plan replaces this one.
+    refresh: () => planInProcess(request, context).finally(() => local.memory?.[Symbol.dispose]()),
     write: () => writeChanges(plan, local),
   });
   return toLoadedPlan(await planChanges(request, local));

@@ -61,7 +61,7 @@ async function writeToEtcd(
   const beganMs = Date.now();
   const puts = steps.filter(isPut);
   const byKey = new Map(steps.map((step) => [step.key, step]));
-  const toWrite = (step: RollbackStep) => ({ ...step, isDeletion: step.action === 'delete' });
+  const toWrite = (step: RollbackStep) => (isObjectDeletion(step) ? { ...step, isDeletion: true } : step);
   const endangeredAmong = (skipped: readonly Buffer[]): RollbackStep | undefined =>
     skipped.map((key) => byKey.get(key)!).find((step) => takesOwners(step, encryption));
   const deletionStage = steps.find(isObjectDeletion)?.stage;

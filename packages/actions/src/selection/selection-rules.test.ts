@@ -122,7 +122,7 @@ async function expectUndo(words: object, wanted: readonly string[], needed: read
   const sides = [
     await versionsIn(moment, scope),
     await liveVersions(context.cluster, scope),
-    await readLive(scope, context),
+    await readLive(scope, 0, context),
   ];
   expect(sides.map(namesOf), 'rollback').toEqual([wanted, wanted, wanted]);
 }

@@ -1,6 +1,7 @@
 import { readPages, undeleteAnswerSchema } from '@etcd-ops/bus';
 import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { memoryOfName, withinMemory, type PlanShare } from '@etcd-ops/undo/undelete';
 import type { z } from 'zod';
 import { deletedOverNats } from '../deleted/remote-deleted.ts';
 import { idForOlderRestorer } from './older-restorers.ts';
@@ -8,6 +9,9 @@ import { describeKey } from './plan-in-etcd.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 import type { RemoteUndoContext, UndoPlan } from './undo-plan.ts';
+
+/** The memory that an entry of an answer takes until it is shown, apart from its key. */
+const ENTRY_BYTES = 400;
 
 type Answer = z.infer<typeof undeleteAnswerSchema>;
 type SharedPage = Pick<
@@ -61,7 +65,7 @@ async function askForUndelete(
   return { ...plan, request, kubeTargets, result: { ...result, returns } };
 }
 
-interface AskOptions extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' | 'onProgress'> {
+interface AskOptions extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' | 'onProgress' | 'memory'> {
   request: Pick<UndeleteRequest, 'registryPrefix'>;
   write: string | undefined;
 }
@@ -74,7 +78,7 @@ interface AskOptions extends Pick<RemoteUndoContext<never>, 'restorers' | 'signa
 export async function askRestorers<Page extends SharedPage>(
   endpoint: 'undelete' | 'rollback',
   schema: z.ZodType<Page>,
-  { request, write, restorers, signal, onProgress }: AskOptions,
+  { request, write, restorers, signal, onProgress, memory }: AskOptions,
 ) {
   const { bus, cluster, user, onOpening, onAnswer } = restorers;
   const pages = readPages(
@@ -103,7 +107,9 @@ export async function askRestorers<Page extends SharedPage>(
     moment,
     plan,
     ...answer
-  } = await joinPages(pages).finally(onAnswer);
+  } = await withinMemory(memory, (share) => joinPages(pages, share, { isWritten: write !== undefined })).finally(
+    onAnswer,
+  );
   if (moment === undefined || plan === undefined) {
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', {
       message: 'The response of the restorer service contains no undelete plan',
@@ -129,13 +135,25 @@ export async function askRestorers<Page extends SharedPage>(
   return { moment, confirmation: plan, fields, withObject };
 }
 
-/** Joins the pages of a response. Lists are concatenated across pages. Every other field appears on only one page. */
-async function joinPages<Page extends object>(pages: AsyncIterable<Page>): Promise<Page> {
+/**
+ * Joins the pages of a response. Lists are concatenated across pages. Every other field appears on only one page. The report of written keys
+ * is never refused for its size, because the user must learn what was written.
+ */
+async function joinPages<Page extends object>(
+  pages: AsyncIterable<Page>,
+  memory: PlanShare,
+  { isWritten }: { isWritten: boolean },
+): Promise<Page> {
   const fields: Record<string, unknown> = {};
   for await (const page of pages) {
+    const entries = Object.values(page).flatMap((value) => (Array.isArray(value) ? (value as { key?: string }[]) : []));
+    const bytes = entries.reduce((sum, { key = '' }) => sum + ENTRY_BYTES + memoryOfName(key), 0);
+    if (isWritten) memory.hold(bytes);
+    else if (!memory.take(bytes)) continue;
     for (const [name, value] of Object.entries(page)) {
       const before = fields[name];
-      fields[name] = Array.isArray(before) ? before.concat(value) : value;
+      if (Array.isArray(before)) for (const entry of value as unknown[]) before.push(entry);
+      else fields[name] = value;
     }
   }
   return fields as Page;

@@ -1,5 +1,5 @@
 import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
-import type { TargetStore, UndeleteStep } from '@etcd-ops/undo/undelete';
+import { visitLive, type PagedStore, type UndeleteStep } from '@etcd-ops/undo/undelete';
 import type { TargetCluster } from './target-cluster.ts';
 
 /** How long keys are watched for writes by other clients, before an undelete or a rollback overwrites them. */
@@ -16,7 +16,7 @@ export interface SeenRevision {
 }
 
 interface ObserveOptions {
-  store: Pick<TargetStore, 'read'>;
+  store: PagedStore;
   signal: AbortSignal | undefined;
   /** A revision that was read earlier. If no key was written after that revision, the watch is shortened by the time since the read. */
   since?: SeenRevision;
@@ -35,10 +35,11 @@ export async function keysThatChange<Step extends GuardedKey>(
     since !== undefined && steps.every(({ expectedModRevision }) => expectedModRevision <= since.revision);
   const observedMs = isUnchangedSince ? performance.now() - since.seenMs : 0;
   if (observedMs < OBSERVED_MS) await systemClock.sleep(OBSERVED_MS - observedMs, signal);
-  const live = await store.read(steps.map(({ key }) => key));
-  return steps.filter(
-    ({ key, expectedModRevision }) => live.get(key.toString('latin1'))?.modRevision !== expectedModRevision,
-  );
+  const changed = new Set<Step>();
+  await visitLive(store, steps, (step, current) => {
+    if (current?.modRevision !== step.expectedModRevision) changed.add(step);
+  });
+  return steps.filter((step) => changed.has(step));
 }
 
 /** Returns whether a key was written repeatedly after a revision, which distinguishes a slow heartbeat from a single edit. */

@@ -2,11 +2,24 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { factsOf, hasDeletionTimestamp, textIn } from '@etcd-ops/kubernetes/objects';
 import { isRemovedAutomatically } from '@etcd-ops/undo/deletions';
-import { oldUidOf, portableObjects, type DecodedKey } from '@etcd-ops/undo/undelete';
+import {
+  oldUidOf,
+  portableObjects,
+  visitLive,
+  withinMemory,
+  type DecodedKey,
+  type LiveKey,
+} from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import { clusterUidsAt } from './api-server/cluster-identity.ts';
 import { objectPath, refusalInPlan, type ServedObject } from './api-server/object-paths.ts';
-import { readNamedMoment, readSavedKeys, type ReadKeysContext, type SavedKeys } from './read-saved-keys.ts';
+import {
+  BEFORE_LIVE,
+  readNamedMoment,
+  readSavedKeys,
+  type ReadKeysContext,
+  type SavedKeys,
+} from './read-saved-keys.ts';
 import { backupsReach, deletedAfterBackups } from './search-deletions.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
@@ -28,6 +41,10 @@ interface ChoosingContext extends ReadKeysContext {
  * snapshot is therefore used if it has keys that are missing from the cluster. Otherwise its earlier revisions are searched.
  */
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
+  return await withinMemory(context.memory, (memory) => choose(request, { ...context, memory }), BEFORE_LIVE);
+}
+
+async function choose(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
   const namesRevision = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
   if (namesRevision) return await readSavedKeys(request, context);
   if (!(await hasOnlySnapshots(context))) {
@@ -57,7 +74,9 @@ async function awaitDeletion(request: UndeleteRequest, context: ChoosingContext)
   const { api, backups, encryption, isCopy = false, skipsWait = false } = context;
   if (api === undefined || isCopy || request.timeline !== undefined) return undefined;
   for (let waits = 0; waits < WAITS_MAX; waits++) {
-    const newest = await readNewestState({ ...request, allowOlder: true }, context);
+    // These keys are usually dropped again. The memory of a plan that cannot wait is only checked.
+    using memory = context.memory?.part();
+    const newest = await readNewestState({ ...request, allowOlder: true }, { ...context, memory });
     if (newest === undefined) return undefined;
     const { moment, registryPrefixes } = newest;
     const uids = await clusterUidsAt(api, { moment, root: registryPrefixes[0]!, encryption });
@@ -137,14 +156,15 @@ async function hasLostKey(
   keys: readonly DecodedKey[],
   { overwrite = false }: UndeleteRequest,
 ): Promise<boolean> {
-  const live = await store.read(keys.map(({ key }) => key));
-  return keys.some(({ key, location, createRevision, modRevision }) => {
-    const current = live.get(key.toString('latin1'));
+  const isLost = ({ location, createRevision, modRevision }: DecodedKey, current: LiveKey | undefined): boolean => {
     if (current === undefined || current.createRevision !== createRevision) return true;
     return overwrite
       ? current.modRevision !== modRevision
       : location !== undefined && hasDeletionTimestamp(current.value);
-  });
+  };
+  let hasLost = false;
+  await visitLive(store, keys, (one, current) => void (hasLost ||= isLost(one, current)));
+  return hasLost;
 }
 
 /** Returns the key of the first object that is gone, recreated or being deleted. With `overwrite`, any change counts. */

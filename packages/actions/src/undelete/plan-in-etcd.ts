@@ -3,6 +3,8 @@ import { selectObjects, type ObjectLocation } from '@etcd-ops/kubernetes/objects
 import {
   gatherEvidence,
   planUndelete as planSteps,
+  reservingStore,
+  type PlanShare,
   type ReadableStore,
   type UndeleteOptions,
   type UndeletePlan as CorePlan,
@@ -23,6 +25,7 @@ interface PlanContext {
   /** The live cluster to compare with. If the undelete is only previewed, a later backup may be used instead. */
   cluster: TargetCluster | { store: ReadableStore };
   encryption?: UndeleteOptions['encryption'];
+  memory?: PlanShare | undefined;
   signal?: AbortSignal | undefined;
 }
 
@@ -33,7 +36,7 @@ interface PlanContext {
 export async function planInEtcd(
   request: UndeleteRequest,
   saved: SavedKeys,
-  { cluster, encryption, signal }: PlanContext,
+  { cluster, encryption, memory, signal }: PlanContext,
 ): Promise<EtcdPlan> {
   const { store } = cluster;
   const { registryPrefixes, moment } = saved;
@@ -42,7 +45,13 @@ export async function planInEtcd(
   const options = { ...plannerOptions(request, registryPrefixes), encryption };
   // For a copy, the keys get their new names. `gatherEvidence` then reads their state in the cluster.
   const { keys, ...relocation } = await relocate(request, saved, store, options);
-  const gathered = await gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
+  using live = memory?.part();
+  const gathered = await gatherEvidence(keys, {
+    store: reservingStore(store, live),
+    registryPrefixes,
+    encryption,
+    moment,
+  });
   const plan = planSteps({ saved: keys, ...gathered, options });
   const reverts = plan.steps.filter(({ action }) => action === 'revert');
   // Without `head`, the target is a backup, in which no key can be busy.

@@ -1,7 +1,7 @@
 import { keyText, monotonicMs, retry, systemClock } from '@etcd-ops/core';
 import { containerKeys } from '@etcd-ops/undo/deletions';
 import { hasDeletionTimestamp, isDefaultAccount, ownersOf, readLifecycle } from '@etcd-ops/kubernetes/objects';
-import type { TargetStore, UndeleteOptions, UndeleteStep } from '@etcd-ops/undo/undelete';
+import { visitLive, type PagedStore, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from './read-saved-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
@@ -20,7 +20,7 @@ interface ReadBackContext {
   encryption: UndeleteOptions['encryption'];
   signal: AbortSignal | undefined;
   /** Reads the written keys. By default, they are read from the cluster. */
-  store?: Pick<TargetStore, 'read'>;
+  store?: PagedStore;
   /** Returns whether another client has changed the content of an object again. By default, this is not checked. */
   isOverwritten?: (step: UndeleteStep, current: Buffer) => boolean;
 }
@@ -39,25 +39,26 @@ export async function readBack(
   const hasObjects = steps.some(({ object }) => object !== undefined);
   const deadlineMs = monotonicMs() + SETTLE_MS_MAX;
   const gone = new Set<UndeleteStep>();
-  const changedAgain: { key: string }[] = [];
+  const changed = new Set<UndeleteStep>();
   // Read at least once, and repeat for as long as a round finds more keys gone.
   for (let goneBefore = -1; goneBefore < gone.size;) {
     goneBefore = gone.size;
     if (hasObjects) await systemClock.sleep(SETTLED_MS, signal);
-    const read = () => store.read(steps.map(({ key }) => key));
-    const live = await retry(read, { signal, deadlineMs: RETRY_DEADLINE_MS });
-    changedAgain.length = 0;
-    for (const step of steps) {
-      const value = live.get(step.key.toString('latin1'))?.value;
-      if (value === undefined || (step.object !== undefined && isDeletedOrReplaced(step, value))) gone.add(step);
-      // A plain key must have exactly the written value. Controllers update objects, so the caller decides about those.
-      else if (step.object === undefined ? !value.equals(step.value) : isOverwritten(step, value)) {
-        changedAgain.push({ key: keyText(step.key) });
-      }
-    }
+    const read = async (): Promise<void> => {
+      changed.clear();
+      await visitLive(store, steps, (step, current) => {
+        const value = current?.value;
+        if (value === undefined || (step.object !== undefined && isDeletedOrReplaced(step, value))) gone.add(step);
+        // A plain key must have exactly the written value. Controllers update objects, so the caller decides about those.
+        else if (step.object === undefined ? !value.equals(step.value) : isOverwritten(step, value)) changed.add(step);
+      });
+    };
+    await retry(read, { signal, deadlineMs: RETRY_DEADLINE_MS });
     if (!hasObjects || monotonicMs() >= deadlineMs) break;
   }
-  const vanished = await explainVanished([...gone], { cluster, saved, encryption });
+  const goneInOrder = steps.filter((step) => gone.has(step));
+  const vanished = await explainVanished(goneInOrder, { cluster, saved, encryption });
+  const changedAgain = steps.filter((step) => changed.has(step)).map(({ key }) => ({ key: keyText(key) }));
   return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };
 }
 

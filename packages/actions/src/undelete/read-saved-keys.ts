@@ -24,6 +24,7 @@ import {
   findDependentRanges,
   findRegistries,
   resolveSelection,
+  withinMemory,
   type RangeSelection,
   type DecodedKey,
 } from '@etcd-ops/undo/undelete';
@@ -72,11 +73,12 @@ export interface SavedKeys {
   clusterIds: readonly string[];
 }
 
+/** When the backups are read, the keys in the cluster are not counted yet. They may need as much memory again. */
+export const BEFORE_LIVE = { headroom: 2 };
+
 export interface ReadKeysContext extends SearchContext {
   /** True if the keys are printed as manifests, or restored under other names. */
   isCopy?: boolean | undefined;
-  /** The memory budget that is shared by all plans in progress. It is set in a process that also serves other requests. */
-  memory?: { take: (bytes: number) => void } | undefined;
 }
 
 /**
@@ -84,6 +86,10 @@ export interface ReadKeysContext extends SearchContext {
  * its newest deletion.
  */
 export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
+  return await withinMemory(context.memory, (memory) => readRequested(request, { ...context, memory }), BEFORE_LIVE);
+}
+
+async function readRequested(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
   const namesDeletions = (request.deletion ?? request.since) !== undefined;
   if (!namesDeletions && namesMoment(request)) return await readNamedMoment(request, context);
@@ -296,7 +302,8 @@ async function readBeforeDeletions(
   context: ReadKeysContext,
   opened: AsyncDisposableStack,
 ): Promise<DeletedKeys> {
-  const found = await (request.deletion === undefined ? searchDeletions : deletionToUndo)(request, context, opened);
+  const searching = { ...context, memory: opened.use(context.memory?.part()) };
+  const found = await (request.deletion === undefined ? searchDeletions : deletionToUndo)(request, searching, opened);
   const { repository, history, selected, byTarget } = found;
   const reader = new DeletedKeysReader(request, found, context);
   const targets = [...byTarget].toSorted(([, left], [, right]) => right.newest.revision - left.newest.revision);
@@ -311,7 +318,7 @@ async function readBeforeDeletions(
     const owned = await dependentsOfCrds([...reader.keys.values()], { moment, selection: selected }, context);
     for (const one of owned) reader.keys.set(one.key.toString('latin1'), one);
   }
-  const located = await readAccidents(found, reader.keys, context);
+  const located = await readAccidents(found, reader.keys, searching);
   await reader.addReferences(located);
   // A snapshot file or the backups of another tool (`isImitated`) record the times of revisions only if they have deltas.
   const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;

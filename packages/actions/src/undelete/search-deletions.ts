@@ -13,6 +13,8 @@ import {
 import {
   resolveSelection,
   settleRegistries,
+  visitLive,
+  type PlanShare,
   type ResolvedSelection,
   type UndeleteOptions,
 } from '@etcd-ops/undo/undelete';
@@ -33,9 +35,12 @@ import type { BackupsWait } from './undo-plan.ts';
 /** How long to wait for the backups to catch up. It is a little longer than the default interval between deltas. */
 const BACKUPS_WAIT_MS = 25_000;
 const BACKUPS_POLL_MS = 1_000;
+const KEYS_PER_CHECK = 1_000;
 
 export interface SearchContext extends BackupsWait {
   backups: UndeleteBackups;
+  /** Keeps the memory of what is read reserved. Without it, the memory limit is only checked while reading. */
+  memory?: PlanShare | undefined;
   /** The running cluster. Without it, only the backups are searched. */
   cluster?: TargetCluster | undefined;
   /** The API server's keys for encryption at rest. */
@@ -94,6 +99,7 @@ async function searchOnce(
     cluster,
     encryption,
     head,
+    memory,
     signal,
   }: SearchContext & { head: { clusterId: string; revision: number } | undefined },
   opened: AsyncDisposableStack,
@@ -121,9 +127,9 @@ async function searchOnce(
   const isLeaseLive = continuesTimeline
     ? async (lease: bigint) => (await cluster.keys.grantedTtl(lease)) > 0
     : undefined;
-  const byTarget = await findDeletions(history, scope, { later, isLeaseLive });
+  const byTarget = await findDeletions(history, scope, { later, isLeaseLive, memory });
   const found = { repository, history, selected, scope, byTarget };
-  if (!isAheadOfBackups) return { found };
+  if (!isAheadOfBackups || memory?.isOver === true) return { found };
   // The cluster's history cannot be read. A key that is backed up but gone from the cluster then reveals a newer deletion.
   if (later === undefined) {
     const missing = await firstMissing(found, { backups, cluster });
@@ -202,27 +208,34 @@ async function firstMissing(
   { backups, cluster }: { backups: UndeleteBackups; cluster: TargetCluster },
 ): Promise<Buffer | undefined> {
   const moment = await backups.open({ revision: history.newest, timeline: history.timeline.timeline });
-  const keys: Buffer[] = [];
+  const firstAmong = async (keys: readonly { key: Buffer }[]): Promise<Buffer | undefined> => {
+    const missing: Buffer[] = [];
+    await visitLive(cluster.store, keys, ({ key }, current) => void (current ?? missing.push(key)));
+    for (const key of missing) {
+      if (scope.isNamed || !isRemovedAutomatically((await moment.get(key))!, scope.registryPrefixes)) return key;
+    }
+    return undefined;
+  };
+  const unchecked: { key: Buffer }[] = [];
   for (const range of selected.ranges) {
-    for await (const { key } of moment.keys(range)) {
-      if (scope.targetOf(key.toString('latin1')) !== undefined) keys.push(key);
+    for await (const one of moment.keys(range)) {
+      if (scope.targetOf(one.key.toString('latin1')) !== undefined) unchecked.push(one);
+      const missing = unchecked.length < KEYS_PER_CHECK ? undefined : await firstAmong(unchecked.splice(0));
+      if (missing !== undefined) return missing;
     }
   }
-  const live = await cluster.store.read(keys);
-  for (const key of keys.filter((one) => !live.has(one.toString('latin1')))) {
-    if (scope.isNamed || !isRemovedAutomatically((await moment.get(key))!, scope.registryPrefixes)) return key;
-  }
-  return undefined;
+  return await firstAmong(unchecked);
 }
 
 /** Waits until the backups include a revision. Returns false after a timeout. */
 export async function backupsReach(
   revision: number,
   { history }: { history: { timeline: TimelineInventory } },
-  { backups, signal, onProgress, beforeWait, skipsWait }: SearchContext,
+  { backups, memory, signal, onProgress, beforeWait, skipsWait }: SearchContext,
 ): Promise<boolean> {
   // If there are no deltas, no daemon is running, so waiting would not help.
   if (history.timeline.deltas.length === 0 || skipsWait === true) return false;
+  if (memory?.isOver === true) return false;
   await beforeWait?.();
   onProgress?.({ phase: 'await-backups' });
   for (const deadlineMs = monotonicMs() + BACKUPS_WAIT_MS; monotonicMs() < deadlineMs;) {

@@ -1,12 +1,27 @@
-import { isEtcdOpsError, keyMatcher, ResponseTimer, scanKeyValue, type KeyRange, type Moment } from '@etcd-ops/core';
+import {
+  asBuffer,
+  isEtcdOpsError,
+  keyMatcher,
+  ResponseTimer,
+  scanKeyValue,
+  type KeyRange,
+  type Moment,
+} from '@etcd-ops/core';
 import { EtcdKeys, liveCluster, LiveMoment, openEtcd3, type EtcdAccess, type WatchSink } from '@etcd-ops/etcd-client';
 import type { HistoryRow, HistorySegment } from '@etcd-ops/undo/deletions';
-import type { TargetStore } from '@etcd-ops/undo/undelete';
+import { PLAN_MEMORY, type TargetStore } from '@etcd-ops/undo/undelete';
 import type { Etcd3 } from 'etcd3';
 
 /** Limits for reading the cluster's changes since the newest backup. */
 const LATER_BYTES_MAX = 64 * 1024 ** 2;
 const LATER_MS_MAX = 20_000;
+/** The changes may also take at most this share of the memory budget, with this many bytes for the objects of each. */
+const LATER_BUDGET_SHARE = 1 / 4;
+const ROW_BYTES = 250;
+
+function watchedRow({ revision, key, isTombstone }: Omit<HistoryRow, 'put'>, stored: string): HistoryRow {
+  return { revision, key, isTombstone, put: () => scanKeyValue(Buffer.from(stored, 'latin1')) };
+}
 
 /** The live cluster that undelete compares with and writes to. */
 export class TargetCluster implements Disposable {
@@ -59,13 +74,12 @@ export class TargetCluster implements Disposable {
       // `changes` visits the watched changes. `lives` first visits the versions that the given keys had at the revision `after`.
       changes: async (_range, visit) => rows.forEach((row) => visit(row)),
       lives: async (_range, keys, visit) => {
-        const before = await this.keys.read(
-          [...keys].map((key) => Buffer.from(key, 'latin1')),
-          after,
-        );
-        for (const found of before.toSorted((left, right) => left.modRevision - right.modRevision)) {
-          const put = () => ({ ...found, version: 0 });
-          visit({ revision: found.modRevision, key: found.key.toString('latin1'), isTombstone: false, put });
+        const wanted = Array.from(keys, (key) => Buffer.from(key, 'latin1'));
+        for await (const page of this.keys.readPages(wanted, after)) {
+          for (const found of page) {
+            const put = () => ({ ...found, version: 0 });
+            visit({ revision: found.modRevision, key: found.key.toString('latin1'), isTombstone: false, put });
+          }
         }
         rows.forEach((row) => visit(row));
       },
@@ -82,23 +96,29 @@ export class TargetCluster implements Disposable {
     const matches = keyMatcher(range);
     const rows: HistoryRow[] = [];
     const stop = new AbortController();
+    const memoryBytesMax = PLAN_MEMORY.budget * LATER_BUDGET_SHARE;
     let [reachedRevision, bufferedBytes, isFullyRead] = [after, 0, false];
+    const isFull = (): boolean => bufferedBytes + rows.length * ROW_BYTES > memoryBytesMax;
     const sink: WatchSink = {
       created: () => undefined,
       progress: () => undefined,
       row: (revision, isTombstone, { bytes, start, end }) => {
         reachedRevision = revision;
-        // The bytes are copied, because the slice is valid only during the callback.
-        const put = scanKeyValue(Buffer.from(bytes.subarray(start, end)));
-        const key = Buffer.from(put.key);
-        if (revision > to || !matches(key, 0, key.length)) return;
-        rows.push({ revision, key: key.toString('latin1'), isTombstone, put: () => put });
+        const key = asBuffer(scanKeyValue(bytes.subarray(start, end)).key);
+        if (revision > to || isFull() || !matches(key, 0, key.length)) return;
+        // The bytes are copied, because the slice is valid only during the callback. Text takes less memory than a Buffer.
+        rows.push(
+          watchedRow(
+            { revision, key: key.toString('latin1'), isTombstone },
+            asBuffer(bytes).toString('latin1', start, end),
+          ),
+        );
         bufferedBytes += end - start;
       },
       batch: (isComplete) => {
         // A revision can span several batches, so only a complete batch proves that all its rows have arrived.
-        isFullyRead ||= isComplete && reachedRevision >= to;
-        if (isFullyRead || bufferedBytes > LATER_BYTES_MAX) stop.abort();
+        isFullyRead ||= isComplete && reachedRevision >= to && !isFull();
+        if (isFullyRead || isFull() || bufferedBytes > LATER_BYTES_MAX) stop.abort();
       },
     };
     const timer = new ResponseTimer(() => stop.abort(), LATER_MS_MAX);

@@ -1,6 +1,6 @@
 import { prefixRange, workingFor, type Moment } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
-import type { ReadableStore } from '@etcd-ops/undo/undelete';
+import { memoryOfSaved, withinMemory, type ReadableStore } from '@etcd-ops/undo/undelete';
 import { describeMoment } from '../reads/restorers.ts';
 import { applyThroughApi, planThroughApi } from './api-server/undelete-through-api.ts';
 import { undeleteOverNats } from './ask-restorers.ts';
@@ -11,7 +11,7 @@ import { planInEtcd } from './plan-in-etcd.ts';
 import { type EtcdPlan } from './etcd-plan.ts';
 import { withLaterFacts } from './later-facts.ts';
 import { undeleteFailure } from './missing-keys.ts';
-import { assertHasKeys, type SavedKeys, type ReadKeysContext } from './read-saved-keys.ts';
+import { assertHasKeys, BEFORE_LIVE, type SavedKeys, type ReadKeysContext } from './read-saved-keys.ts';
 import { assertNoKubeTarget, checkDestination } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
@@ -30,7 +30,7 @@ export type UndeleteTarget =
   /** The keys are compared with a later backup, because the cluster is unreachable. The resulting plan can be shown, but not applied. */
   | { kind: 'backup'; moment: Moment };
 
-interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext, 'encryption' | 'memory'> {
+interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext, 'encryption'> {
   /** The backups, or the selected keys that another process has read from them. */
   backups: UndeleteBackups | SavedKeys;
   target: UndeleteTarget;
@@ -123,7 +123,10 @@ async function readKeys(request: UndeleteRequest, context: LocalContext): Promis
   const isCopy = (request.toPrefix ?? request.toNamespace) !== undefined;
   const saved = 'keys' in backups ? backups : await chooseKeys(request, { ...context, backups, cluster, api, isCopy });
   // Keys that another process has read are not yet counted against the memory limit.
-  if (saved === backups) for (const { key, value } of saved.keys) memory?.take(key.length + value.length);
+  if (saved === backups) {
+    const bytes = saved.keys.reduce((sum, one) => sum + memoryOfSaved(one.key.toString('latin1'), one), 0);
+    await withinMemory(memory, async (share) => share.take(bytes), BEFORE_LIVE);
+  }
   if (!allowsEmpty) assertHasKeys(saved);
   return await readLaterFacts(saved, request, context);
 }
@@ -155,7 +158,7 @@ function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult)
 
 /** Compares the saved keys with the target, and returns a plan that can refresh and write itself. */
 async function compare(request: UndeleteRequest, saved: SavedKeys, context: LocalContext): Promise<LoadedUndelete> {
-  const { target, encryption, signal, onProgress } = context;
+  const { target, encryption, memory, signal, onProgress } = context;
   const moment = describeMoment(saved.moment.facts);
   if (target.kind === 'api-server') {
     const apiContext = { api: target.api, encryption, signal, onProgress };
@@ -186,7 +189,7 @@ async function compare(request: UndeleteRequest, saved: SavedKeys, context: Loca
     write: () => writeToEtcd(plan, { cluster: requireCluster(), encryption, signal, onProgress }),
   });
   const compared = target.kind === 'etcd' ? target.cluster : { store: readOnlyStore(target.moment) };
-  return toLoadedPlan(await planInEtcd(request, saved, { cluster: compared, encryption, signal }));
+  return toLoadedPlan(await planInEtcd(request, saved, { cluster: compared, encryption, memory, signal }));
 }
 
 /** Wraps a backed-up state in the interface of a running cluster. */
@@ -200,6 +203,12 @@ function readOnlyStore(moment: Moment): ReadableStore {
     read: async (keys) => {
       const found = await Promise.all(keys.map(async (key) => await moment.get(key)));
       return new Map(found.filter((pair) => pair !== undefined).map(entry));
+    },
+    readPages: async function* (keys) {
+      for (const key of keys) {
+        const pair = await moment.get(key);
+        if (pair !== undefined) yield new Map([entry(pair)]);
+      }
     },
     scan: async function* (prefix) {
       for await (const pair of moment.range(prefixRange(prefix))) yield new Map([entry(pair)]);

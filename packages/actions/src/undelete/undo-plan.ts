@@ -1,4 +1,5 @@
 import type { MomentDescription } from '@etcd-ops/bus';
+import type { PlanShare } from '@etcd-ops/undo/undelete';
 import type { Restorers } from '../reads/restorers.ts';
 import type { Awaiting } from './missing-keys.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
@@ -46,6 +47,8 @@ export interface BackupsWait {
 }
 
 export interface UndoContext<Result> extends BackupsWait {
+  /** Keeps the memory of the plan reserved. Without it, the memory limit is only checked while the keys are read. */
+  memory?: PlanShare | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
 

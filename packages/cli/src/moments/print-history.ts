@@ -2,6 +2,7 @@ import type { HistoryResult } from '@etcd-ops/actions/reads';
 import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 import { changeLine, formatBytes, formatCount, formatExactTime, ownText, terminalLanguage } from '@etcd-ops/texts';
+import { memoryOfLive, PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { hex } from '../inspect/inspection.ts';
 import { ByteOutput } from '../output/byte-output.ts';
 import type { DecryptedValues } from './decrypted-values.ts';
@@ -23,8 +24,6 @@ const TABLE_HEADER = {
   zh: `     revision  时间                       操作           大小  租约              key\n`,
 };
 const NO_CHANGE = { en: 'The backups contain no changes to the selected keys.\n', zh: '备份中没有所选 key 的变更。\n' };
-/** The memory limit for the previous values that --diff keeps for comparison. */
-const CACHED_BYTES_MAX = 512 * 1024 * 1024;
 
 /** Prints the entries of `etcd-ops history`, each as soon as it is found, because a history may be long. */
 export async function printHistory(
@@ -73,19 +72,21 @@ function noteLine({ note }: NotedEntry): string {
 /** Remembers the most recent value of each key, so that --diff can compare the next value with it. */
 class LastValues {
   readonly #values = new Map<string, KeyValue>();
+  readonly #bytesMax = PLAN_MEMORY.budget;
   #bytes = 0;
 
   replace({ key, put }: Change): KeyValue | undefined {
     const name = key.toString('latin1');
     const previousValue = this.#values.get(name);
-    this.#bytes += (put?.value.length ?? 0) - (previousValue?.value.length ?? 0);
+    const memoryOf = (pair: KeyValue | undefined): number => (pair === undefined ? 0 : memoryOfLive(name, pair));
+    this.#bytes += memoryOf(put) - memoryOf(previousValue);
     if (put === undefined) this.#values.delete(name);
     else this.#values.set(name, put);
-    if (this.#bytes <= CACHED_BYTES_MAX) return previousValue;
+    if (this.#bytes <= this.#bytesMax) return previousValue;
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: {
-        en: `The values of the selected keys exceed ${formatBytes(CACHED_BYTES_MAX)}, which is too much to compare`,
-        zh: `这些 key 的值超过 ${formatBytes(CACHED_BYTES_MAX)}`,
+        en: `The selected keys need more than ${formatBytes(this.#bytesMax)} of memory, which is too much to compare`,
+        zh: `这些 key 需要超过 ${formatBytes(this.#bytesMax)} 的内存`,
       },
       remedy: { en: 'Use a more specific prefix, or omit --diff.', zh: '请指定更长的前缀，或去掉 --diff。' },
     });

@@ -102,8 +102,8 @@ function changeLines(changes: readonly RollbackChange[], report: Report): string
     return orphaned === true ? texts.orphaned : leased === true ? texts.leased : '';
   };
   const rows = shown.map((one) => [texts.action[one.action], one.namespace ?? '', nameOf(one.key), noteOf(one)]);
-  const withoutEmptyColumns = (row: readonly string[]): string[] =>
-    row.filter((_, column) => rows.some((one) => one[column] !== ''));
+  const isFilled = (rows[0] ?? []).map((_, column) => rows.some((row) => row[column] !== ''));
+  const withoutEmptyColumns = (row: readonly string[]): string[] => row.filter((_, column) => isFilled[column]);
   const { action, namespace, key } = report.texts.headings;
   return tableLines(
     withoutEmptyColumns([action, namespace, key, texts.note]),

@@ -11,6 +11,7 @@ import {
 } from '@etcd-ops/actions/rollback';
 import { namesMoment, TargetCluster, type UndeleteProgress } from '@etcd-ops/actions/undelete';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { refusePastTarget } from '../at/past-target.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { namesFile } from '../moments/database-file.ts';
@@ -134,7 +135,7 @@ async function openContext({
   opened,
   signal,
 }: RollbackRun): Promise<{ context: RollbackContext; target: string }> {
-  const shared = { signal, onProgress: sayProgress };
+  const shared = { signal, onProgress: sayProgress, memory: opened.use(PLAN_MEMORY.begin()) };
   if (options.nats !== undefined) {
     return { context: { ...shared, restorers: await openRestorers(options, opened) }, target: options.clusterName };
   }

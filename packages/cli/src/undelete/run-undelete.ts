@@ -13,6 +13,7 @@ import {
 } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage, withCommandPrefix } from '@etcd-ops/texts';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { refusePastTarget } from '../at/past-target.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
@@ -86,7 +87,7 @@ async function openContext({
   opened,
   signal,
 }: UndeleteRun): Promise<{ context: UndeleteContext; target: string }> {
-  const shared = { signal, onProgress: sayProgress };
+  const shared = { signal, onProgress: sayProgress, memory: opened.use(PLAN_MEMORY.begin()) };
   if (options.nats !== undefined) {
     const restorers = await openRestorers(options, opened);
     return { context: { ...shared, restorers }, target: options.kubeTarget ?? options.clusterName };

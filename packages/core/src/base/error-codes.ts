@@ -163,7 +163,7 @@ export const ERROR_CODES = {
   PLANS_BUSY: {
     exit: 9,
     cause:
-      'There is not enough memory to plan this undelete, because other requests are using all the memory that the service allows for planning.',
+      'There is not enough memory for this request, because other requests are using all the memory that the service has for plans and deletions.',
     remedy: 'Repeat the request in a minute, or select fewer keys.',
     retriable: true,
   },

@@ -1,6 +1,7 @@
+import { containerMemoryLimit } from '../base/container-memory.ts';
 import { EtcdOpsError } from '../base/errors.ts';
 import { exposedGc } from '../base/exposed-gc.ts';
-import { podLimits } from './pod-limits.ts';
+import { podLimits, type PodLimit } from './pod-limits.ts';
 import { formatBytes } from '../base/remedy/format-bytes.ts';
 import { markJobActive, otherActiveJobs } from './pod-jobs.ts';
 
@@ -12,14 +13,24 @@ const USABLE_SHARE = 0.9;
  */
 const UNCHECKED_BYTES = 16 * 2 ** 20;
 
+function limitOfContainer(): PodLimit | undefined {
+  const bytes = containerMemoryLimit();
+  const advice = {
+    en: "Increase the container's memory limit. With Compose, set SERVICE_MEMORY.",
+    zh: '请调大容器的内存上限。使用 Compose 时请设置 SERVICE_MEMORY。',
+  };
+  return bytes === undefined ? undefined : { bytes, advice };
+}
+
 /**
  * Checks that there is enough memory to enlarge an in-memory table, such as an index of all keys, by `bytes`. `existingBytes` is the
  * table's current size.
- * @throws EtcdOpsError MEMORY_FULL if the pod is close to its memory limit.
+ * @throws EtcdOpsError MEMORY_FULL if the container is close to its memory limit.
  */
 export function requireMemory(bytes: number, existingBytes: number): void {
-  const limit = podLimits()?.memory;
-  if (limit === undefined || bytes + existingBytes < UNCHECKED_BYTES) return;
+  if (bytes + existingBytes < UNCHECKED_BYTES) return;
+  const limit = podLimits()?.memory ?? limitOfContainer();
+  if (limit === undefined) return;
   using active = markJobActive();
   active.job.usesMemory = true;
   const fits = (): boolean => process.memoryUsage.rss() + bytes <= limit.bytes * USABLE_SHARE;
@@ -34,6 +45,7 @@ export function requireMemory(bytes: number, existingBytes: number): void {
       zh: `该数据库的 key 所需的内存超过了容器的上限 ${formatBytes(limit.bytes)}`,
     },
     remedy: limit.advice,
-    facts: crowdedBy > 0 ? { crowdedBy } : { podLimitBytes: limit.bytes },
+    // Jobs are tracked only in a pod. Elsewhere, other jobs may have been in the way, so the failure is not reported as final.
+    facts: crowdedBy > 0 ? { crowdedBy } : { ...(podLimits() && { podLimitBytes: limit.bytes }) },
   });
 }

@@ -1,4 +1,4 @@
-import type { HistoryEntry } from '@etcd-ops/core';
+import { containerMemoryLimit, type HistoryEntry } from '@etcd-ops/core';
 import { fieldChanges, type FieldChange } from './field-changes.ts';
 import { managersOf, uidOf } from './field-managers.ts';
 import { objectFormOf } from './peek-object.ts';
@@ -10,6 +10,8 @@ const FIELDS_MAX = 10;
  * object is then listed without its changed fields and field managers (`ChangeNote`).
  */
 const CACHED_BYTES_MAX = 256 * 1024 * 1024;
+/** In a container, the cache takes at most this share of the memory limit. */
+const CACHED_MEMORY_SHARE = 1 / 8;
 /** The number of etcd keys whose object's uid is remembered. The uid shows when an undelete has brought an object back. */
 const UIDS_MAX = 100_000;
 /** Metadata fields that change as a side effect whenever other fields change. */
@@ -105,6 +107,7 @@ function noteOf(managers: string[], fields: FieldChange[] = []): ChangeNote {
 class LastObjects {
   readonly #decrypt: NoteOptions['decrypt'];
   readonly #values = new Map<string, Buffer>();
+  readonly #bytesMax = Math.min(CACHED_BYTES_MAX, (containerMemoryLimit() ?? Infinity) * CACHED_MEMORY_SHARE);
   #bytes = 0;
 
   constructor(decrypt: NoteOptions['decrypt']) {
@@ -126,7 +129,7 @@ class LastObjects {
     if (value === undefined && this.#values.size === 0) return undefined;
     const name = key.toString('latin1');
     this.#bytes += (value?.length ?? 0) - (this.#values.get(name)?.length ?? 0);
-    if (this.#bytes > CACHED_BYTES_MAX) {
+    if (this.#bytes > this.#bytesMax) {
       this.#values.clear();
       this.#bytes = value?.length ?? 0;
     }

@@ -106,7 +106,7 @@ const REPOSITORY = {
   },
   PLANS_BUSY: {
     what: () => '暂时没有足够的内存来制定计划',
-    why: '其他找回 key 的请求正占用服务为计划保留的内存。',
+    why: '其他请求正占用服务为计划和删除记录保留的内存。',
     remedy: '请一分钟后重试，或选择更少的 key。',
   },
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;

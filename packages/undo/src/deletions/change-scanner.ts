@@ -32,6 +32,8 @@ const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
  */
 const LEARN_INTERVAL = 64;
 const REMEMBERED_MAX = 500_000;
+/** The remembered writes take about 500 bytes each, and may use a quarter of the memory budget. */
+const BUDGET_BYTES_PER_REMEMBERED = 2_000;
 /** Beyond `eventsMax`, only a sample of the tombstones is kept. The sampling interval doubles after this many samples. */
 const SAMPLES_PER_DOUBLING = 512;
 
@@ -41,6 +43,8 @@ export interface ScannerOptions {
    * meant for callers that cannot ask the running cluster for that information.
    */
   remembers: boolean;
+  /** The memory budget of the process, which limits how many writes are remembered. */
+  budget?: number;
   /**
    * Limits memory use. Beyond this number of events, only a sample of the tombstones is kept. The tombstones of namespaces and CRDs are
    * always kept.
@@ -64,11 +68,14 @@ export class ChangeScanner {
   readonly #hash = new KeyHash();
   /** The last write of each leased key, and the first write of each Kubernetes object. */
   readonly #remembered: Map<string, KeyEvent> | undefined;
+  readonly #rememberedMax: number;
   readonly #eventsMax: number;
   /** The objects for which the write that set the deletionTimestamp is already in `events`. Their later writes are skipped. */
   readonly #marked = new Set<string>();
   readonly #queues: QueueFolders | undefined;
   #events: KeyEvent[] = [];
+  /** The number of events that `keep` has already accepted. */
+  #keptCount = 0;
   #queueTombstones: KeyEvent[] = [];
   /** For each sampled key, how many tombstones after it were skipped. */
   #omitted = new Map<string, number>();
@@ -80,7 +87,8 @@ export class ChangeScanner {
   #sampleCount = 0;
   #objectCount = 0;
 
-  constructor({ remembers, eventsMax = Infinity, setsQueuesApart = false }: ScannerOptions) {
+  constructor({ remembers, budget = Infinity, eventsMax = Infinity, setsQueuesApart = false }: ScannerOptions) {
+    this.#rememberedMax = Math.min(REMEMBERED_MAX, budget / BUDGET_BYTES_PER_REMEMBERED);
     this.#eventsMax = eventsMax;
     this.#queues = setsQueuesApart ? new QueueFolders() : undefined;
     this.#remembered = remembers ? new Map() : undefined;
@@ -107,6 +115,15 @@ export class ChangeScanner {
     }
   }
 
+  /** Drops those of the events since the last call that `fits` rejects. */
+  keep(fits: (event: KeyEvent) => boolean): void {
+    for (const event of this.#events.splice(this.#keptCount)) {
+      if (fits(event)) this.#events.push(event);
+      else this.#marked.delete(event.key);
+    }
+    this.#keptCount = this.#events.length;
+  }
+
   /**
    * Returns the summary of the changes that were added since the last call.
    * @param times The times at which these changes were captured. The first entry is the last known time before them.
@@ -130,6 +147,7 @@ export class ChangeScanner {
     this.#endSample('', 0);
     const omitted = events.length < this.#eventsMax ? undefined : this.#omitted;
     this.#events = [];
+    this.#keptCount = 0;
     this.#queueTombstones = [];
     this.#queues?.clear();
     this.#omitted = new Map();
@@ -263,7 +281,7 @@ export class ChangeScanner {
     if (!isRelevant && remembered.size === 0) return;
     const key = this.#keyText(block.data);
     if (!isRelevant) return void remembered.delete(key);
-    if (remembered.size >= REMEMBERED_MAX) remembered.clear();
+    if (remembered.size >= this.#rememberedMax) remembered.clear();
     remembered.set(key, { revision: block.main(row), key, write: writeOf(scanKeyValue(block.value(row))) });
   }
 

@@ -1,4 +1,5 @@
 import type { Revision } from '@etcd-ops/core';
+import { withinMemory, type PlanShare } from '../undelete/plan-memory.ts';
 import type { BackupHistory } from './backup-history.ts';
 import type { Deletion, DeletionScope, HistorySegment, Removal, TargetDeletions, VisitRow } from './deletion-types.ts';
 import {
@@ -20,6 +21,7 @@ const EARLIER_MAX = 3;
 const LEASE_CHECKS_MAX = 200;
 
 export interface FindOptions {
+  memory?: PlanShare | undefined;
   /** The changes in the live cluster since the newest backup. */
   later?: HistorySegment | undefined;
   /** Asks the live cluster whether a lease still exists. If it does, its keys were deleted and did not expire. */
@@ -40,12 +42,22 @@ export interface FindOptions {
  * or if nothing else of the target was ever deleted.
  *
  * @returns no entry for a target without a deletion.
- * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
+ * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED; as `withinMemory`.
  */
 export async function findDeletions(
   history: Pick<BackupHistory, 'segments' | 'timeOf'>,
   scope: DeletionScope,
-  { later, isLeaseLive, observe }: FindOptions = {},
+  options: FindOptions = {},
+): Promise<Map<string, TargetDeletions>> {
+  // The result is small compared with the removals, which are dropped on return.
+  using part = options.memory?.part();
+  return await withinMemory(part, (memory) => searchSegments(history, scope, { ...options, memory }));
+}
+
+async function searchSegments(
+  history: Pick<BackupHistory, 'segments' | 'timeOf'>,
+  scope: DeletionScope,
+  { later, isLeaseLive, observe, memory }: FindOptions & { memory: PlanShare },
 ): Promise<Map<string, TargetDeletions>> {
   const removals = new Map<string, Removal>();
   const grouping: Grouping = {
@@ -71,7 +83,7 @@ export async function findDeletions(
       definitions.note(row);
       observers?.onLife?.(row);
     };
-    const segmentRemovals = await readRemovals(segment, scope, { causes, ...observers, onLife });
+    const segmentRemovals = await readRemovals(segment, scope, { causes, memory, ...observers, onLife });
     for (const removal of segmentRemovals) mergeRemoval(removals, removal);
     if (segmentRemovals.length > 0 || unresolvedCrdKeys.length > 0) {
       unresolvedCrdKeys = await definitions.reveal(removals.values(), grouping.timeOf);

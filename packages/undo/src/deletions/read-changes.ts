@@ -3,7 +3,6 @@ import {
   BoltFile,
   chooseDeltas,
   DeltaCoverage,
-  EtcdOpsError,
   fetchDeltas,
   fileOfFull,
   isEtcdOpsError,
@@ -21,12 +20,14 @@ import {
   type SummaryEntry,
   type TimelineInventory,
 } from '@etcd-ops/core';
+import { withinMemory, type PlanShare } from '../undelete/plan-memory.ts';
 import { ChangeScanner } from './change-scanner.ts';
-import type { ChangeSummary } from './change-summary.ts';
+import { emptySummary, type ChangeSummary, type KeyEvent } from './change-summary.ts';
+import { SAMPLE_KEYS } from './read-removals.ts';
 import { readSummary } from './stored-summaries.ts';
 
-/** The maximum number of tombstones and related writes to read. This many take about 400 MB of memory. */
-const EVENTS_MAX = 1_000_000;
+/** The memory that listing deletions takes for each tombstone or related write. */
+const EVENT_BYTES = 550;
 
 /** The revisions from `first` to `last`. */
 export interface Span {
@@ -42,6 +43,7 @@ export interface UnreadSpan extends Span {
 
 export interface ReadChangesOptions extends OpenDeltaOptions {
   timeline: TimelineInventory;
+  memory?: PlanShare | undefined;
   /** A delta is not read if one of these stored summaries covers its revisions. */
   summaries: readonly SummaryEntry[] | undefined;
   /**
@@ -63,15 +65,26 @@ export interface ReadChanges {
 /**
  * Collects the deletions and creations in a span of revisions. It prefers summaries. Where a summary is missing or damaged, it scans the
  * deltas. Revisions that no source covers are reported as `unread`.
- * @throws EtcdOpsError IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED.
+ * @throws EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED; as `withinMemory`.
  */
 export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {
-  const { timeline, identities, signal, onBytes } = options;
+  return await withinMemory(options.memory, (memory) => readSources(store, span, { ...options, memory }), {
+    excess: 'deletions',
+  });
+}
+
+type Reading = ReadChangesOptions & { memory: PlanShare };
+
+function reserve(memory: PlanShare, { key }: KeyEvent): boolean {
+  return memory.take(EVENT_BYTES + 2 * key.length);
+}
+
+async function readSources(store: ObjectStore, span: Span, options: Reading): Promise<ReadChanges> {
+  const { timeline, identities, signal, onBytes, memory } = options;
   const summaries: ChangeSummary[] = [];
-  let eventCount = 0;
   const add = (summary: ChangeSummary): void => {
-    if ((eventCount += summary.events.length) > EVENTS_MAX) throw tooMany();
-    summaries.push(summary);
+    const fits = memory.take(summary.creations.length);
+    summaries.push(fits || summary.events.length > 0 ? summary : emptySummary(summary.first, summary.last));
   };
   // 1. Read the summaries. `orError` returns a failure as a value, so that a damaged summary can be skipped.
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
@@ -80,7 +93,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   // Leave the empty summaries out of the parallel downloads. They need no download, and would only occupy one of the limited slots.
   const { empty = [], stored = [] } = Object.groupBy(entries, ({ isEmpty }) => (isEmpty ? 'empty' : 'stored'));
   for await (const found of prefetch([...stored, ...empty], read, { bytesOf: ({ bytes }) => bytes, signal })) {
-    if (!isEtcdOpsError(found)) add(found);
+    if (!isEtcdOpsError(found)) add({ ...found, events: found.events.filter((event) => reserve(memory, event)) });
     else if (!isUnusable(found)) throw found;
   }
   // 2. Find the revisions that are in neither a summary nor a delta, and read them from full snapshots where possible.
@@ -105,7 +118,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     deltaSpans.flatMap((deltaSpan) => partsOf(timeline.deltas, one, deltaSpan)),
   );
   const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
-  const scanner = new ChangeScanner({ remembers: true });
+  const scanner = new ChangeScanner({ remembers: true, budget: memory.budget });
   const skip = ({ first, last, delta }: Part): void => {
     // The result is discarded, to clear what the scanner has collected from the damaged delta.
     scanner.take(first, last, []);
@@ -117,12 +130,13 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   for await (const { entry, reader } of fetchDeltas({ store, deltas, identities, signal, onBytes, onDamaged })) {
     const part = parts[partIndex++]!;
     try {
-      add(await scanPart(reader, part, { scanner, signal }));
+      add(await scanPart(reader, part, { scanner, signal, memory }));
     } catch (error) {
       if (!isUnusable(asDamageOf(entry.key, error))) throw error;
       skip(part);
     }
   }
+  if (memory.isOver) for (const { events } of summaries) events.splice(SAMPLE_KEYS);
   return { summaries: summaries.toSorted(byFirst), unread: unread.toSorted(byFirst), deltaBytes };
 }
 
@@ -152,11 +166,12 @@ function partsOf(deltas: readonly DeltaEntry[], span: Span, deltaSpan: Span): Pa
 async function scanPart(
   reader: DeltaReader,
   { delta, first, last, beforeMs }: Part,
-  { scanner, signal }: { scanner: ChangeScanner; signal: AbortSignal | undefined },
+  { scanner, signal, memory }: Pick<Reading, 'signal' | 'memory'> & { scanner: ChangeScanner },
 ): Promise<ChangeSummary> {
   const yielder = new Yielder({ signal });
   for await (const block of reader.rowBlocks({ fromRevision: first, toRevision: last, signal })) {
     scanner.add(block, block.firstRowAbove(first - 1), block.firstRowAbove(last));
+    scanner.keep((event) => reserve(memory, event));
     await yielder.tick(block.bytes.length);
   }
   return scanner.take(first, last, [{ revision: delta.first - 1, observedMs: beforeMs }, ...(await reader.times())]);
@@ -166,14 +181,15 @@ async function scanFull(
   store: ObjectStore,
   full: FullEntry,
   { first, last }: Span,
-  options: OpenDeltaOptions,
+  options: Reading,
 ): Promise<ChangeSummary> {
-  const scanner = new ChangeScanner({ remembers: true });
+  const scanner = new ChangeScanner({ remembers: true, budget: options.memory.budget });
   await using fetched = await fileOfFull(store, full, options);
   using file = BoltFile.open(fetched.path);
   const yielder = new Yielder(options);
   for (const block of rowsAbove(file, first - 1, { upTo: last })) {
     scanner.add(block, 0, block.rowCount);
+    scanner.keep((event) => reserve(options.memory, event));
     await yielder.tick(block.bytes.length);
   }
   // These revisions have no recorded times, and are only known to be older than the full snapshot.
@@ -207,17 +223,4 @@ function byFirst(left: Span, right: Span): number {
 /** Returns whether an error means that an object is damaged or missing. Retention may remove an object between the listing and the read. */
 export function isUnusable(error: unknown): boolean {
   return isEtcdOpsError(error) && ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'].includes(error.code);
-}
-
-function tooMany(): EtcdOpsError {
-  return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: {
-      en: `More than ${EVENTS_MAX} keys were deleted in this period, which is too many to list`,
-      zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个，数量过多，无法列出`,
-    },
-    remedy: (say) => ({
-      en: `Choose a shorter period with ${say.option('since')}.`,
-      zh: '请用 --since 指定更短的时间。',
-    }),
-  });
 }

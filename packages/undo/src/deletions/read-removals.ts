@@ -9,6 +9,7 @@ import {
   releaseRecordOf,
   type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
+import type { PlanShare } from '../undelete/plan-memory.ts';
 import type { DeletionScope, HistoryRow, HistorySegment, Removal, RemovedObject, VisitRow } from './deletion-types.ts';
 import { readObjectLife, type ObjectLife } from './object-life.ts';
 
@@ -21,7 +22,15 @@ const REPLACED = new Set(['pods', 'replicasets', 'controllerrevisions', 'jobs'])
 /** Resources that Kubernetes deletes in bulk even though they have no owner, for example after a timeout or when a node is drained. */
 const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
 
+/** The memory that a search takes for each removal of a plain key, and of a Kubernetes object. */
+const REMOVAL_BYTES = { plain: 550, object: 1_200 };
+/** A request that will be refused keeps only this many keys, which are enough to find where their deletion began. */
+export const SAMPLE_KEYS = 2_000;
+const NO_VALUE = Buffer.alloc(0);
+
 interface ReadOptions {
+  /** Reserves the memory of the returned removals. If it runs out, only some of the oldest removals are returned. */
+  memory: PlanShare;
   /**
    * The search reads backwards, and has already found removals at later revisions. These are the keys of objects whose deletion may have
    * caused those removals. They are tracked even if no selected key is deleted in the revisions that are being read.
@@ -44,39 +53,59 @@ interface ReadOptions {
 export async function readRemovals(
   segment: HistorySegment,
   scope: DeletionScope,
-  { causes, onChange, onLife }: ReadOptions,
+  { causes, memory, onChange, onLife }: ReadOptions,
 ): Promise<Removal[]> {
   const { range, registryPrefixes, targetOf } = scope;
   const tombstones: Removal[] = [];
   // If the user specified each key, and none is a Kubernetes object, the tombstones are enough and the second pass is skipped.
   const needsLives = !scope.isNamed || registryPrefixes.length > 0;
   // The first pass. `others` are deleted objects outside the selection, which may be causes or dependents.
-  const selected = new Set<string>();
+  let selected = new Set<string>();
   const others = new Map<string, ObjectLocation>();
   const isInRegistry = (key: string): boolean => registryPrefixes.some((prefix) => key.startsWith(`${prefix}/`));
   const isMarked = (row: HistoryRow): boolean => hasDeletionTimestamp(decrypted(row, scope).put().value);
+  const memoryOf = (key: string): number => 2 * key.length + REMOVAL_BYTES[isInRegistry(key) ? 'object' : 'plain'];
+  using passes = memory.part();
+  let lastKept = segment.after;
   await segment.changes(range, (row) => {
     onChange?.(row);
     const { key, revision, isTombstone } = row;
     // Collect the tombstones, and the writes that set a deletionTimestamp. For the keys in `causes`, collect every write, because
     // encryption may hide their deletionTimestamp.
     if (!isTombstone && !(isInRegistry(key) && (causes.has(key) || isMarked(row)))) return;
-    if (targetOf(key) === undefined) {
-      const location = locateIn(key, registryPrefixes);
-      if (location !== undefined && !isTransient(location)) others.set(key, location);
-    } else if (needsLives) selected.add(key);
+    const isSelected = targetOf(key) !== undefined;
+    const location = isSelected ? undefined : locateIn(key, registryPrefixes);
+    if (!isSelected && (location === undefined || isTransient(location))) return;
+    const isCounted = !isTombstone && (selected.has(key) || others.has(key));
+    if (isCounted || !(isSelected ? memory : passes).take(memoryOf(key))) return;
+    lastKept = revision;
+    if (location !== undefined) others.set(key, location);
+    else if (needsLives) selected.add(key);
     else tombstones.push({ key, began: revision, ended: revision, created: 0, written: 0, lease: 0n });
   });
+  if (memory.isOver) selected = new Set([...selected].slice(0, SAMPLE_KEYS));
   // The second pass.
   if (selected.size === 0 && causes.size === 0) return tombstones;
   const keys = withRelated(selected, others, registryPrefixes);
   for (const key of causes) keys.add(key);
   const lives = new Lives(registryPrefixes, segment.after);
+  const last = memory.isOver ? lastKept : segment.to;
+  // `lives` holds one value of each object until its tombstone.
+  const valueBytes = new Map<string, number>();
+  const withReservedValue = (row: HistoryRow): HistoryRow => {
+    if (row.isTombstone || !isInRegistry(row.key)) return row;
+    const put = row.put();
+    const growth = put.value.length - (valueBytes.get(row.key) ?? 0);
+    if (growth > 0) valueBytes.set(row.key, put.value.length);
+    const fits = passes.take(Math.max(0, growth));
+    return { ...row, put: () => (fits ? put : { ...put, value: NO_VALUE }) };
+  };
   await segment.lives(range, keys, (row) => {
     onLife?.(row);
-    if (keys.has(row.key)) lives.add(decrypted(row, scope));
+    if (keys.has(row.key) && row.revision <= last) lives.add(withReservedValue(decrypted(row, scope)));
   });
-  return lives.removals();
+  passes[Symbol.dispose]();
+  return lives.removals().filter(({ key }) => selected.has(key) || memory.take(memoryOf(key)));
 }
 
 function decrypted(row: HistoryRow, { encryption }: DeletionScope): HistoryRow {

@@ -11,6 +11,7 @@ import {
   type Stretch,
   type TimelineInventory,
 } from '@etcd-ops/core';
+import { withinMemory } from '../undelete/plan-memory.ts';
 import type { ChangeSummary } from './change-summary.ts';
 import { ACCIDENT_GAP_MS, accidentAround, groupAccidents, type AccidentParts } from './group-accidents.ts';
 import { KnownRegistries } from './known-registries.ts';
@@ -29,8 +30,10 @@ import { removalsOf, type SummaryRemoval } from './summary-removals.ts';
 const LOOK_BACK_MS = 15 * 60_000;
 /** How far past the start of a deletion the first attempt reads. The period is doubled until the deletion's end is found. */
 const LOOK_AHEAD_MS = 60 * 60_000;
+/** The share of a listing's memory that its result takes. */
+const KEPT_SHARE = 0.6;
 
-export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
+export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes' | 'memory'> {
   /** The history to read. It is either one timeline, or a lineage. Each timeline of a lineage contributes one `Stretch`. */
   timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, in addition to those detected in the data. */
@@ -92,7 +95,7 @@ export async function findDeletionById(
   store: ObjectStore,
   inventory: Inventory,
   id: string,
-  options: OpenDeltaOptions & { timeline?: number | undefined; registryPrefixes?: readonly string[] | undefined },
+  options: OpenDeltaOptions & Pick<RecentOptions, 'registryPrefixes' | 'memory'> & { timeline?: number | undefined },
 ): Promise<LocatedDeletion | undefined> {
   const revision = revisionOfId(id);
   if (revision === undefined) return undefined;
@@ -102,7 +105,7 @@ export async function findDeletionById(
     for (const timeline of candidates.toReversed()) {
       const choose = (deletions: readonly ListedDeletion[]) => deletionWithId(deletions, id, timeline.timeline);
       const found = await findAround(store, inventory, { revision, choose }, { ...options, timeline, withRoutine });
-      if (found !== undefined) return found;
+      if (found !== undefined || options.memory?.isOver === true) return found;
     }
   }
   return undefined;
@@ -156,7 +159,9 @@ async function findAround(
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstRevisionSince(timeline, observedMs + ms) - 1);
     const last = observedTimes.length === 0 ? revision : lastWithin(aheadMs);
-    const { deletions, unread } = await readDeletions(store, inventory, { first, last }, options);
+    using attempt = new DisposableStack();
+    const memory = attempt.use(options.memory?.part());
+    const { deletions, unread } = await readDeletions(store, inventory, { first, last }, { ...options, memory });
     const deletion = choose(deletions);
     if (deletion === undefined) return undefined;
     // A deletion that reaches into the second half of the period may continue beyond it, so the period is doubled.
@@ -166,11 +171,29 @@ async function findAround(
     const firstAfterAccident = firstRevisionSince(timeline, endMs + ACCIDENT_GAP_MS);
     const isCutOff =
       observedTimes.length === 0 || unread.some((span) => span.last > revision && span.first <= firstAfterAccident);
+    // The memory stays reserved, because the caller keeps these deletions.
+    attempt.move();
     return { deletion, timeline: timeline.timeline, accident, isCutOff, neighbours: deletions };
   }
 }
 
 async function readDeletions(
+  store: ObjectStore,
+  inventory: Inventory,
+  span: Span,
+  options: RecentOptions,
+): Promise<RecentDeletions> {
+  return await withinMemory(options.memory, async (memory) => {
+    using listing = memory.part();
+    const found = await listSpan(store, inventory, span, { ...options, memory: listing });
+    const keptBytes = Math.ceil(listing.bytes * KEPT_SHARE);
+    listing[Symbol.dispose]();
+    memory.take(keptBytes);
+    return found;
+  });
+}
+
+async function listSpan(
   store: ObjectStore,
   inventory: Inventory,
   span: Span,

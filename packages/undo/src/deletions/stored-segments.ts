@@ -128,6 +128,9 @@ function storedSegment(
   };
 }
 
+/** Visiting a row takes about as long as this many bytes. Without it, a search among small keys would block a service for seconds. */
+const ROW_WORK_BYTES = 512;
+
 interface RowSpan {
   range: KeyRange;
   after: Revision;
@@ -158,6 +161,6 @@ export async function visitRows(blocks: Blocks, { range, after, to, signal }: Ro
     }
     // The block contains a row above `to`, so no later block is needed.
     if (endRow < block.rowCount) return;
-    await yielder.tick(block.bytes.length);
+    await yielder.tick(block.bytes.length + block.rowCount * ROW_WORK_BYTES);
   }
 }

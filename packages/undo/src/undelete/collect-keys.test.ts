@@ -5,7 +5,9 @@ import { PlanMemory, type PlanShare } from './plan-memory.ts';
 const MIB = 1024 ** 2;
 const EVERYTHING: RangeSelection = { ranges: [{}], isSelected: () => true, registryPrefixes: ['/registry'] };
 
-const limited = (bytesMax: number): PlanShare => new PlanMemory(bytesMax).begin();
+/** The budget is an eighth of a small memory limit. */
+const limited = (budget: number): PlanShare =>
+  new PlanMemory(() => ({ processBytes: 8 * budget, heapBytes: 256 * MIB })).begin();
 
 /** Returns a backed-up state with ten keys of the same value, which counts how many keys were read. */
 function momentOf(value: Buffer, prefix = 'k'): ReadableMoment & { read: number } {
@@ -29,14 +31,14 @@ function momentOf(value: Buffer, prefix = 'k'): ReadableMoment & { read: number 
   };
 }
 
-test('reads no more keys than the memory of a service may hold', async () => {
+test('counts all keys that do not fit into memory, to say how to split them', async () => {
   const moment = momentOf(Buffer.alloc(2 * MIB));
   await expect(collectKeys(moment, EVERYTHING, { memory: limited(5 * MIB) })).rejects.toMatchObject({
     code: 'LIMIT_EXCEEDED',
     message: expect.stringContaining('more than 5 MiB of memory') as string,
-    remedy: expect.stringContaining('`etcd-ops undelete` without --nats') as string,
+    remedy: expect.stringContaining('into 7 or more parts') as string,
   });
-  expect(moment.read).toBe(3);
+  expect(moment.read).toBe(10);
   expect(await collectKeys(moment, EVERYTHING)).toHaveLength(10);
 });
 
@@ -47,7 +49,7 @@ test('counts what small keys and decoded objects take besides their bytes', asyn
   const object = Buffer.from(
     JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', data: { text: 'x'.repeat(10_000) } }),
   );
-  const memoryMax = 15 * object.length;
+  const memoryMax = 16 * object.length + 10_000;
   expect(await collectKeys(momentOf(object), EVERYTHING, { memory: limited(memoryMax) })).toHaveLength(10);
   const objects = momentOf(object, '/registry/configmaps/shop/c');
   await expect(collectKeys(objects, EVERYTHING, { memory: limited(memoryMax) })).rejects.toThrow('memory');

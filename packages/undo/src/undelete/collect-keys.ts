@@ -1,22 +1,14 @@
-import { asBuffer, EtcdOpsError, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
+import { asBuffer, keyAfter, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
-import { isBeingDeleted, isUninstalling } from '@etcd-ops/kubernetes/objects';
+import { isBeingDeleted, isUninstalling, locateIn } from '@etcd-ops/kubernetes/objects';
 import { relatedKeys } from './collect-related.ts';
-import type { PlanShare } from './plan-memory.ts';
-import { decodeKey, plainValue, type DecodedKey, type KeyRole } from './decode-key.ts';
+import { memoryOfSaved, memoryOfUnread } from './key-memory.ts';
+import { withinMemory, type PlanShare } from './plan-memory.ts';
+import { decodeKey, type DecodedKey, type KeyRole } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 
-/** The maximum total size of the selected keys and values, which are all held in memory. */
-const PAST_BYTES_MAX = 1024 ** 3;
-/**
- * Measured values for estimating memory use. Each key adds a fixed number of bytes, and a decoded object takes a multiple of its stored
- * size.
- */
-const MEMORY_BYTES_PER_KEY = 300;
-const OBJECT_MEMORY_FACTOR = 3;
-
 /** Read access to the keys of a cluster at one revision of its backups. */
-export type ReadableMoment = Pick<Moment, 'get' | 'range' | 'versions'>;
+export type ReadableMoment = Pick<Moment, 'get' | 'range' | 'versions'> & Partial<Pick<Moment, 'keys'>>;
 
 export interface RangeSelection {
   ranges: readonly KeyRange[];
@@ -26,8 +18,7 @@ export interface RangeSelection {
 }
 
 interface CollectOptions {
-  /** A memory budget, for a process that also serves other requests. */
-  memory?: Pick<PlanShare, 'take'> | undefined;
+  memory?: PlanShare | undefined;
   encryption?: EncryptionConfig | undefined;
   /**
    * If true, an object that was waiting for its finalizers is read as it was at that point in time. By default, its last version from
@@ -48,11 +39,18 @@ interface CollectOptions {
 export async function collectKeys(
   moment: ReadableMoment,
   selection: RangeSelection,
-  { memory, encryption, keepsDeleting = false, isCopy = false }: CollectOptions = {},
+  options: CollectOptions = {},
+): Promise<DecodedKey[]> {
+  return await withinMemory(options.memory, (memory) => collect(moment, selection, { ...options, memory }));
+}
+
+async function collect(
+  moment: ReadableMoment,
+  selection: RangeSelection,
+  { memory, encryption, keepsDeleting = false, isCopy = false }: CollectOptions & { memory: PlanShare },
 ): Promise<DecodedKey[]> {
   const { ranges, isSelected, registryPrefixes } = selection;
   const saved = new Map<string, DecodedKey>();
-  let bytes = 0;
   const decode = ({ key, value, modRevision, createRevision, lease }: KeyValue): DecodedKey =>
     decodeKey(
       { key: asBuffer(key), value: asBuffer(value), modRevision, createRevision, lease },
@@ -61,19 +59,25 @@ export async function collectKeys(
     );
   const add = async (found: KeyValue, role?: KeyRole): Promise<void> => {
     const one = decode(found);
-    // Count the uncompressed size, because a compressed object is kept in memory and written back uncompressed.
-    // `stored` is undefined for a plain key.
-    const valueBytes = (one.stored === undefined ? one.value : plainValue(one)).length;
-    bytes += found.key.length + valueBytes;
-    if (bytes > PAST_BYTES_MAX) throw tooLargeError();
-    const valueMemory = valueBytes * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
-    memory?.take(MEMORY_BYTES_PER_KEY + found.key.length + valueMemory);
+    const name = nameOfKey(found.key);
+    if (!memory.take(memoryOfSaved(name, one))) return;
     const keepsThisVersion = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
     const version = keepsThisVersion ? one : await versionBeforeDeletion(one, moment, decode);
-    saved.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
+    saved.set(name, role === undefined ? version : { ...version, role });
   };
   for (const range of ranges) {
-    for await (const found of moment.range(range)) if (isSelected(nameOfKey(found.key))) await add(found);
+    for await (const found of moment.range(range)) {
+      if (isSelected(nameOfKey(found.key))) await add(found);
+      if (!memory.isOver || moment.keys === undefined) continue;
+      // The request will be refused, so the other keys are counted without their values. etcd does not report the size of a value.
+      for await (const { key, storedBytes } of moment.keys({ from: keyAfter(asBuffer(found.key)), to: range.to })) {
+        const name = nameOfKey(key);
+        if (!isSelected(name)) continue;
+        const valueBytes = storedBytes === 0 ? found.value.length : storedBytes - key.length;
+        memory.take(memoryOfUnread(name, { valueBytes, isObject: locateIn(name, registryPrefixes) !== undefined }));
+      }
+      break;
+    }
   }
   const objects = [...saved.values()].filter((one) => one.location !== undefined);
   for await (const [found, role] of relatedKeys(objects, {
@@ -108,17 +112,4 @@ async function versionBeforeDeletion(
 
 function hasDeletionBegun({ stored }: DecodedKey): boolean {
   return stored !== undefined && (isBeingDeleted(stored) || isUninstalling(stored));
-}
-
-function tooLargeError(): EtcdOpsError {
-  return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: {
-      en: `The selected keys are together larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
-      zh: `所选的 key 超过 ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
-    },
-    remedy: {
-      en: 'Restore the keys in several smaller selections: by namespace, kind or prefix.',
-      zh: '请按命名空间、类型或前缀分批恢复。',
-    },
-  });
 }

@@ -31,7 +31,9 @@ export { findRegistries, settleRegistries } from './find-registries.ts';
 export { gatherEvidence } from './gather-evidence.ts';
 export { resolveSelection, type SelectionWords, type ResolvedSelection } from './resolve-selection.ts';
 export { planManifests, type ManifestCaveat, type ManifestNote, type ManifestOmission } from './plan-manifests.ts';
-export { SERVICE_PLANS } from './plan-memory.ts';
+export { DECODED_FACTOR, memoryOfLive, memoryOfName, memoryOfSaved, reservingStore } from './key-memory.ts';
+export { memoryRemedy } from './memory-limits.ts';
+export { PLAN_MEMORY, withinMemory, type PlanShare } from './plan-memory.ts';
 export { planUndelete } from './plan-undelete.ts';
 export { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
 export { isProtectedKey } from './protected-keys.ts';
@@ -48,7 +50,7 @@ export { editValue, openValue, decodeKey, rootOf, type DecodedKey, type Ending }
 export { belowPrefix, intoNamespace, type Relocated } from './relocate-keys.ts';
 export { reserveNodePorts } from './reserve-node-ports.ts';
 export { resolveOwners } from './resolve-owners.ts';
-export type { ReadableStore, TargetStore } from './target-store.ts';
+export { livePages, visitLive, type PagedStore, type ReadableStore, type TargetStore } from './target-store.ts';
 export {
   ACCEPTABLE,
   CLAIM_DATA,

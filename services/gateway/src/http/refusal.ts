@@ -1,5 +1,6 @@
 import { isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import type { FailureTexts } from '@etcd-ops/texts/failures';
+import { memoryRemedy } from '@etcd-ops/undo/undelete';
 import type { Right } from '@etcd-ops/http-api';
 import { ACCESS_REFUSALS } from './access-refusals.ts';
 import { USER_REFUSALS } from './user-refusals.ts';
@@ -169,8 +170,8 @@ const REFUSALS = {
       zh: '所选 key 过多或过大，无法放入一个计划',
     },
     why: {
-      en: 'To work out which keys to write, the server must hold all selected keys in memory. The selected keys need more than the limit of 256 MiB.',
-      zh: '计划需将其全部放入内存，此处上限为 256 MiB。',
+      en: 'To work out which keys to write, the server must hold all selected keys in memory. They need more than its memory limit allows.',
+      zh: '计划需将其全部放入内存，而这超出了服务的内存上限。',
     },
     remedy: {
       en: 'Select fewer keys, for example one namespace or a longer prefix. Alternatively, run `etcd-ops undelete` without --nats on a machine that can read the backups directly.',
@@ -181,8 +182,8 @@ const REFUSALS = {
     status: 503,
     message: { en: 'There is not enough memory to plan this request right now', zh: '暂时没有足够的内存来制定此计划' },
     why: {
-      en: 'The server has 256 MiB of memory for previewing undeletes and rollbacks, and other requests are currently using that memory.',
-      zh: '其他请求的计划正占用内存，所有计划合计上限为 256 MiB。',
+      en: 'Other requests are currently using the memory that the server has for undeletes and rollbacks.',
+      zh: '其他请求正占用服务可用于找回与回滚的内存。',
     },
     remedy: { en: 'Try again in a minute, or select fewer keys.', zh: '请一分钟后重试，或选择更少的 key。' },
   },
@@ -217,6 +218,8 @@ export class HttpProblem extends Error {
   readonly code: RefusalCode;
   /** The permission that the session is missing. */
   readonly needs: Right | undefined;
+  /** Replaces the usual remedy of the code. */
+  remedy: RefusalFacts['remedy'] | undefined;
 
   constructor(code: RefusalCode, needs?: Right) {
     super(REFUSALS[code].message.en);
@@ -225,7 +228,7 @@ export class HttpProblem extends Error {
   }
 
   get facts(): RefusalFacts {
-    return REFUSALS[this.code];
+    return { ...REFUSALS[this.code], ...(this.remedy && { remedy: this.remedy }) };
   }
 }
 
@@ -235,6 +238,9 @@ export class HttpProblem extends Error {
  */
 export function refuseFor(errorCode: ErrorCode, code: RefusalCode): (error: unknown) => never {
   return (error) => {
-    throw isEtcdOpsError(error, errorCode) ? new HttpProblem(code) : error;
+    if (!isEtcdOpsError(error, errorCode)) throw error;
+    const problem = new HttpProblem(code);
+    problem.remedy = memoryRemedy(error.facts);
+    throw problem;
   };
 }

@@ -17,7 +17,7 @@ import {
   rollbackSummarySchema,
   type RollbackPlanRequest,
 } from '@etcd-ops/http-api';
-import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import type { PlanSeal } from '../undo/plan-seal.ts';
 import { progressLines, summarizeOutcome } from '../undo/summarize-outcome.ts';
@@ -119,12 +119,12 @@ async function openContext(
   { opened, writer }: { opened: AsyncDisposableStack; writer?: { user: string | undefined } },
 ): Promise<{ context: RollbackContext; flags: readonly string[] }> {
   const access = await liveIn(clusters, momentRef).undoAccess(opened, writer);
-  if ('restorers' in access) return { context: { restorers: access.restorers }, flags: access.flags };
+  const memory = opened.use(PLAN_MEMORY.begin());
+  if ('restorers' in access) return { context: { restorers: access.restorers, memory }, flags: access.flags };
   const { cluster, backups, flags } = access;
   if (backups === undefined) throw noOwnBackups();
   return {
-    // `SERVICE_PLANS` is the memory budget that all plans in this process share.
-    context: { cluster, backups: backups.open(momentRef.cluster, opened), memory: opened.use(SERVICE_PLANS.begin()) },
+    context: { cluster, backups: backups.open(momentRef.cluster, opened), memory },
     flags: [...backups.flags(momentRef.cluster), ...flags],
   };
 }

@@ -32,6 +32,18 @@ test('tells what to do when the keys are too large for a plan', async () => {
   expect(problem.remedy).toContain('longer prefix. Alternatively, run `etcd-ops undelete`');
 });
 
+test('names the memory limit that the restorer needs for a plan', async () => {
+  const plan = async (): Promise<never> => {
+    throw new EtcdOpsError('LIMIT_EXCEEDED', {
+      message: 'too much',
+      facts: { excess: 'keys', parts: 3, limitMib: 1024 },
+    });
+  };
+  const problem = await ask({ planAgainstBackup: plan }, '/plan', { ...SELECT, now: '9@1' });
+  expect(problem).toMatchObject({ status: 422, code: 'PLAN_TOO_LARGE' });
+  expect(problem.remedy).toMatch(/SERVICE_MEMORY=1024m.* into 3 or more parts/);
+});
+
 test('tells to try again while plans of others take the memory', async () => {
   const plan = async (): Promise<never> => {
     throw new EtcdOpsError('PLANS_BUSY', { message: 'others' });

@@ -22,7 +22,7 @@ import {
   type PlanRequest,
   type UndeleteSummary,
 } from '@etcd-ops/actions/browse/schemas';
-import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { kubeTargetName, type KubeTarget } from '../undo/kube-target.ts';
 import type { PlanSeal } from '../undo/plan-seal.ts';
@@ -111,7 +111,7 @@ async function planRequest(
     const { result, confirmation, kubeTargets } = await planUndelete(asked, context);
     // Leave `kubeTarget` out of the printed command, which connects to the same API server with a kubeconfig instead.
     const { kubeTarget: _name, ...withoutTarget } = asked;
-    const request = kubeTarget === undefined ? asked : withoutTarget;
+    const request: typeof asked = kubeTarget === undefined ? asked : withoutTarget;
     return {
       ...summarizePlan(result, body, [...flags, ...kubeTargetFlags(request)]),
       // If the target is a Kubernetes API server, `revision` is undefined. Use the revision in the result instead.
@@ -173,9 +173,10 @@ async function withContext<Result>(
   use: (reached: OpenedContext) => Promise<Result>,
 ): Promise<Result> {
   await using opened = new AsyncDisposableStack();
+  const memory = opened.use(PLAN_MEMORY.begin());
   const runLocally = (target: UndeleteTarget, flags: readonly string[], revision?: number): Promise<Result> =>
     services.reads.withBackups(momentRef, body, async ({ backups, flags: backupFlags }) => {
-      const context = { backups, target, memory: opened.use(SERVICE_PLANS.begin()), allowsEmpty: true };
+      const context = { backups, target, memory, allowsEmpty: true };
       return await use({ context, flags: [...backupFlags, ...flags], revision });
     });
   const kubeTarget = chosenKubeTarget(services, body);
@@ -185,7 +186,7 @@ async function withContext<Result>(
   }
   const access = await liveIn(services.clusters, momentRef).undoAccess(opened, writer);
   const { flags, revision } = access;
-  if ('restorers' in access) return await use({ context: { restorers: access.restorers }, flags, revision });
+  if ('restorers' in access) return await use({ context: { restorers: access.restorers, memory }, flags, revision });
   return await runLocally({ kind: 'etcd', cluster: access.cluster }, flags, revision);
 }
 

@@ -1,4 +1,5 @@
 import { summarizeVolumes } from '@etcd-ops/actions/browse';
+import { LISTED_KEYS_MAX } from '@etcd-ops/actions/browse/schemas';
 import type { RollbackPlan } from '@etcd-ops/actions/rollback';
 import { keyNamer, summarizeNeeds } from '@etcd-ops/actions/undelete';
 import type { RollbackSummary } from '@etcd-ops/http-api';
@@ -22,7 +23,7 @@ export function summarizeRollback(
     namespace === undefined || hasOneNamespace ? shortName(key) : `${shortName(key)} -n ${namespace}`;
   const sample = (entries: readonly { key: string }[]) => ({
     keys: entries.length,
-    examples: entries.slice(0, listsAll ? undefined : EXAMPLES_MAX).map(fullName),
+    examples: entries.slice(0, listsAll ? LISTED_KEYS_MAX : EXAMPLES_MAX).map(fullName),
   });
   const { create = [], revert = [], delete: deleted = [] } = Object.groupBy(changes, ({ action }) => action);
   return {
@@ -30,7 +31,7 @@ export function summarizeRollback(
     revision: result.revision,
     equal: result.present,
     changes: [deleted, revert, create]
-      .flatMap((ofAction) => ofAction.slice(0, listsAll ? undefined : CHANGES_MAX))
+      .flatMap((ofAction) => ofAction.slice(0, listsAll ? LISTED_KEYS_MAX : CHANGES_MAX))
       .map((one) => ({
         key: one.key,
         name: fullName(one),

@@ -16,13 +16,14 @@ import {
 import { type Bus, flushEvents, type RollbackRequest, type UndeleteRequest } from '@etcd-ops/bus';
 import { sendWarnings, type Warning } from '@etcd-ops/core';
 import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
-import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { howToApply } from '../replies/undo-advice.ts';
 import { requireOwnRepository } from '../require-own-repository.ts';
 import { audited } from './audited-change.ts';
 import { findKubeconfig, listKubeTargets } from './kube-targets.ts';
+import { packParts, type PackedParts } from './packed-parts.ts';
 import { requestedBackups, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
 import { resolveWriterAccess } from './writer-access.ts';
@@ -41,7 +42,7 @@ type Context = ReadContext & WritingContext;
  * Handles `etcdops.undelete`, which writes deleted keys from the backups into a running cluster. The first request returns only the plan
  * and a confirmation token. A second request with that token in `write` applies the plan, and adds an entry to the audit trail.
  */
-export async function answerUndelete(message: UndeleteRequest, context: Context): Promise<ReadPart[]> {
+export async function answerUndelete(message: UndeleteRequest, context: Context): Promise<PackedParts> {
   const { cluster, write: confirmation, user: _user, ...request } = message;
   using opened = new DisposableStack();
   const target = await openTarget(message, context, opened);
@@ -67,11 +68,11 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
     ...(kubeTargets.length > 0 && { kubeTargets }),
     ...howToApply('undelete', message, plan.confirmation),
   };
-  return [{ facts }, ...answerParts(cluster, plan, undoContext.missing)];
+  return packParts([{ facts }], answerParts(cluster, plan, undoContext.missing));
 }
 
 /** Handles `etcdops.rollback`. As with `answerUndelete`, a first request returns the plan, and a second request applies it. */
-export async function answerRollback(message: RollbackRequest, context: Context): Promise<ReadPart[]> {
+export async function answerRollback(message: RollbackRequest, context: Context): Promise<PackedParts> {
   const { cluster, write: confirmation, user: _user, ...request } = message;
   using opened = new DisposableStack();
   const target = opened.use(await openCluster(cluster, context));
@@ -89,7 +90,7 @@ export async function answerRollback(message: RollbackRequest, context: Context)
     ? planRollback(request, undoContext)
     : applyRollback({ request, confirmation }, undoContext));
   const facts = howToApply('rollback', message, plan.confirmation);
-  return [{ facts }, ...answerParts(cluster, plan, undoContext.missing)];
+  return packParts([{ facts }], answerParts(cluster, plan, undoContext.missing));
 }
 
 async function openTarget(
@@ -120,7 +121,7 @@ function createUndoContext(message: UndeleteRequest | RollbackRequest, context: 
       (limit) => flushEvents(service.bus, message.cluster, { ...limit, signal }),
       (warning) => unstoredWarnings.push(warning),
     ),
-    memory: opened.use(SERVICE_PLANS.begin()),
+    memory: opened.use(PLAN_MEMORY.begin()),
     signal,
     onProgress: (progress: UndeleteProgress): void =>
       context.onProgress(
@@ -147,11 +148,11 @@ const PAGED_LISTS = new Set([
 ]);
 
 /** Splits the preview of an undelete or rollback into reply parts. `missing` describes captured changes that are not in the backups yet. */
-export function answerParts(
+export function* answerParts(
   cluster: string,
   { moment, confirmation, result }: Omit<UndoPlan<unknown, UndeleteResult | RollbackResult>, 'request'>,
   missing: readonly Warning[] = [],
-): ReadPart[] {
+): Generator<ReadPart, void, undefined> {
   // `moment` already has the revision and the timeline.
   const { revision: _revision, timeline: _timeline, changedMeanwhile = [], ...rest } = result;
   const { warnings, warningFacts } = sendWarnings(missing);
@@ -160,16 +161,15 @@ export function answerParts(
     warningFacts: [...warningFacts, ...(moment.warningFacts ?? [])],
   };
   const facts: Record<string, unknown> = { moment: { ...moment, ...mergedWarnings, cluster }, plan: confirmation };
-  const entries: ReadPart[] = [];
-  for (const [name, value] of Object.entries({ ...rest, changedMeanwhile: changedMeanwhile.map((key) => ({ key })) })) {
-    // A paged list is sent as an empty list, followed by one part for each of its entries.
-    facts[name] = PAGED_LISTS.has(name) ? [] : value;
-    if (!PAGED_LISTS.has(name)) continue;
-    for (const entry of value as Record<string, unknown>[]) {
-      entries.push({ list: name, entry: name === 'deletions' ? entry : withoutDerivedFields(entry) });
+  const fields = Object.entries({ ...rest, changedMeanwhile: changedMeanwhile.map((key) => ({ key })) });
+  // A paged list is sent as an empty list, followed by one part for each of its entries.
+  for (const [name, value] of fields) facts[name] = PAGED_LISTS.has(name) ? [] : value;
+  yield { facts };
+  for (const [name, value] of fields) {
+    for (const entry of PAGED_LISTS.has(name) ? (value as Record<string, unknown>[]) : []) {
+      yield { list: name, entry: name === 'deletions' ? entry : withoutDerivedFields(entry) };
     }
   }
-  return [{ facts }, ...entries];
 }
 
 /** Drops the fields of an entry that need not be sent. Clients derive the kind, namespace and name of an object from its key. */

@@ -1,4 +1,5 @@
 import { asBase64, EtcdOpsError } from '@etcd-ops/core';
+import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 
 /** A part of a reply. It holds either top-level fields of the reply, or one entry of a list in the reply. */
 export type ReadPart = { facts: Record<string, unknown> } | ListedPart;
@@ -15,6 +16,8 @@ export type PageContent = Record<string, unknown>;
 
 /** Base64 needs four characters for three bytes. */
 const BASE64_GROUP_BYTES = 3;
+/** A reply holds two pages while it waits for its client, and their objects take three times the size of their JSON. */
+const HELD_PAGES_FACTOR = 6;
 
 /**
  * Splits a list entry that is too large for one page of a reply. All parts have the same fields, and every part except the last has
@@ -61,6 +64,8 @@ export async function* pagesOf(
 ): AsyncGenerator<PageContent, void, undefined> {
   let page: PageContent = {};
   let size = 0;
+  using memory = PLAN_MEMORY.begin();
+  let isHeld = false;
   const append = (list: string, entry: object): void => {
     const entries = (page[list] ??= []) as object[];
     entries.push(entry);
@@ -75,6 +80,8 @@ export async function* pagesOf(
       // The extra byte is the comma between entries.
       const added = Buffer.byteLength(JSON.stringify(entry)) + 1;
       if (size > 0 && size + added > sizeMax) {
+        if (!isHeld) memory.hold(HELD_PAGES_FACTOR * sizeMax);
+        isHeld = true;
         yield page;
         page = {};
         size = 0;

@@ -22,6 +22,7 @@ import {
 import { runAsPodJob } from '@etcd-ops/core';
 import { z } from 'zod';
 import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
+import { unpackParts, type PackedParts } from './packed-parts.ts';
 import { openRepository, requestedBackups, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
 import type { ReadName, ReadSessions } from './read-sessions.ts';
@@ -125,10 +126,10 @@ export function createRollbackApi(sessions: ReadSessions, writing: WritingContex
  * keys, which must not stay in memory while a client takes up to a minute per page.
  */
 async function* allAtOnce(
-  answer: () => Promise<ReadPart[]>,
+  answer: () => Promise<PackedParts>,
   { signal }: ReadContext,
 ): AsyncGenerator<ReadPart, void, undefined> {
-  yield* await runAsPodJob(answer, { signal });
+  yield* unpackParts(await runAsPodJob(answer, { signal }));
 }
 
 interface ReadEndpoint<Request> {
@@ -148,15 +149,17 @@ function readEndpoint<Request>(sessions: ReadSessions, { read, ...endpoint }: Re
 
 async function* readDeleted(request: DeletedRequest, context: ReadContext): AsyncGenerator<ReadPart, void, undefined> {
   const { signal, onProgress } = context;
-  const read = async () =>
-    await listDeleted(request, await openRepository(request, context), {
+  const read = async () => {
+    const listed = await listDeleted(request, await openRepository(request, context), {
       signal,
       onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
     });
-  const { deletions, gaps, ...list } = await compareDeletions(await runAsPodJob(read, { signal }), request, {
-    signal,
-    backups: (opened) => requestedBackups(request, context, opened.use(new DisposableStack())),
-  });
+    return await compareDeletions(listed, request, {
+      signal,
+      backups: (opened) => requestedBackups(request, context, opened.use(new DisposableStack())),
+    });
+  };
+  const { deletions, gaps, ...list } = await runAsPodJob(read, { signal });
   yield { facts: { list } };
   for (const entry of deletions) yield { list: 'deletions', entry };
   for (const entry of gaps) yield { list: 'gaps', entry };

@@ -17,3 +17,6 @@ export const momentIdSchema = z
   .string()
   .regex(/^\d{1,15}@\d{1,9}$/)
   .describe('A revision and the number of its backup history (timeline), for example 48210377@2');
+
+/** The most keys that a list shows if all are requested. A browser cannot draw many more. */
+export const LISTED_KEYS_MAX = 10_000;

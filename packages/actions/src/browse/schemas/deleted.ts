@@ -1,6 +1,6 @@
 import { listedAccidentSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
-import { keySchema, revisionSchema, timeSchema } from './common.ts';
+import { keySchema, LISTED_KEYS_MAX, revisionSchema, timeSchema } from './common.ts';
 
 export const deletedQuerySchema = z.object({
   since: timeSchema.exactOptional().describe('Default: a day before the newest backup'),
@@ -20,7 +20,7 @@ export const deletedQuerySchema = z.object({
     .min(1)
     .max(64)
     .exactOptional()
-    .describe('Only the deletion or group with this id, with all its keys in `examples`'),
+    .describe(`Only the deletion or group with this id, with up to ${LISTED_KEYS_MAX} of its keys in \`examples\``),
   limit: z.coerce.number().int().min(1).max(1_000).exactOptional().describe('Default: 50'),
   timeline: z.coerce.number().int().min(1).exactOptional(),
 });

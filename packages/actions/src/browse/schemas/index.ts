@@ -1,4 +1,4 @@
-export { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
+export { keySchema, LISTED_KEYS_MAX, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 export { type Deleted, type DeletedQuery, deletedQuerySchema, deletedSchema } from './deleted.ts';
 export {
   type FindMomentQuery,

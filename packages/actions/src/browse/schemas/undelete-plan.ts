@@ -1,6 +1,6 @@
 import { undeleteOptionsShape, deletionsShape, undoSelectionShape, valueComparisonSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
-import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
+import { keySchema, LISTED_KEYS_MAX, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 
 const { registryPrefix, ...selectionShape } = undoSelectionShape;
 
@@ -29,7 +29,10 @@ export const planRequestSchema = z.strictObject({
   select: requestSelectionSchema,
   now: momentIdSchema.exactOptional().describe('The point in time to compare with; if absent, the running cluster'),
   registryPrefix: registryPrefix.describe('Default: as found in the data'),
-  listsAll: z.boolean().exactOptional().describe('Lists every key in the plan, instead of the first few of each group'),
+  listsAll: z
+    .boolean()
+    .exactOptional()
+    .describe(`Lists up to ${LISTED_KEYS_MAX} keys in each list, instead of the first few`),
   ...undeleteOptionsShape,
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;

@@ -1,4 +1,6 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
+import { commonFolder } from '@etcd-ops/undo/deletions';
+import { LISTED_KEYS_MAX } from '../schemas/common.ts';
 import type { PlanRequest, UndeleteSummary } from '../schemas/undelete-plan.ts';
 import { compareValues } from '../../undelete/compare-values.ts';
 import { releaseSteps } from '../../undelete/helm-releases.ts';
@@ -8,6 +10,8 @@ import { summarizeVolumes } from './summarize-volumes.ts';
 
 const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
+/** Plain keys are grouped by their folders, unless they have more folders than this. */
+const FOLDERS_MAX = 500;
 
 /**
  * Condenses an undelete plan into the counts and example keys that the console shows. In the plan, `returns` lists the keys to write, and
@@ -20,20 +24,25 @@ export function summarizePlan(
 ): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, otherCluster, notFound } = result;
   const nameOf = keyNamer(result);
-  const examplesOf = (entries: readonly { key: string }[]): string[] =>
-    entries.slice(0, listsAll ? undefined : EXAMPLES_MAX).map(({ key }) => nameOf(key));
+  // The groups of one list share `LISTED_KEYS_MAX` in proportion to their sizes.
+  const examplesOf = (entries: readonly { key: string }[], total: number): string[] =>
+    entries
+      .slice(0, Math.max(EXAMPLES_MAX, listsAll ? (LISTED_KEYS_MAX * entries.length) / total : 0))
+      .map(({ key }) => nameOf(key));
   const counts = (steps: typeof returns): { returns: number; overwritten: number } => {
     const created = steps.filter(({ action }) => action === 'create').length;
     return { returns: created, overwritten: steps.length - created };
   };
   // Objects are grouped by the name that kubectl uses for their kind. A user can also select the objects by that name.
+  const folders = new Set(returns.flatMap(({ key, kind }) => (kind === undefined ? folderOf(key) : [])));
+  const sharedFolder = folders.size > FOLDERS_MAX ? commonFolder([...folders]) : undefined;
   const groups = Map.groupBy(returns, ({ key, kind }) =>
-    kind === undefined ? folderOf(key) : nameOf(key).split('/')[0]!,
+    kind === undefined ? (sharedFolder ?? folderOf(key)) : nameOf(key).split('/')[0]!,
   );
   const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
   const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(
     0,
-    listsAll ? undefined : DIFFERENT_MAX,
+    listsAll ? LISTED_KEYS_MAX : DIFFERENT_MAX,
   );
   const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
   const volumes = summarizeVolumes(result, nameOf);
@@ -46,11 +55,15 @@ export function summarizePlan(
     changed: changed.length,
     equal: present,
     comparison: compareValues(result),
-    groups: [...groups].map(([name, steps]) => ({ name, ...counts(steps), examples: examplesOf(steps) })),
+    groups: [...groups].map(([name, steps]) => ({
+      name,
+      ...counts(steps),
+      examples: examplesOf(steps, returns.length),
+    })),
     leftOut: [...Map.groupBy(leftOut, ({ reason }) => reason)].map(([reason, keys]) => ({
       reason,
       keys: keys.length,
-      examples: examplesOf(keys),
+      examples: examplesOf(keys, leftOut.length),
     })),
     different: different.map(({ key }) => ({ key, name: nameOf(key) })),
     ...summarizeNeeds(result),

@@ -211,7 +211,7 @@ function DeletedKeys({ cluster, timeline, deletion }: Pick<RowProps, 'cluster' |
           <li key={index}>{readableKey(key)}</li>
         ))}
       </ul>
-      {!showsAll && <ShowAll more={keys - shown.length} onShow={() => setShowsAll(true)} />}
+      <ShowAll more={keys - shown.length} onShow={() => setShowsAll(true)} />
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {showsAll && data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
     </>

@@ -6,13 +6,21 @@ const SHOWN_MAX = 20;
 /** Says how many entries a list leaves out, and offers them. It renders nothing for a complete list. */
 export function ShowAll({ more, onShow }: { more: number; onShow: () => void }): ReactNode {
   const texts = useTexts();
+  // The server limits even a whole list, so some entries may stay hidden.
+  const [isAsked, setIsAsked] = useState(false);
   if (more <= 0) return null;
+  const show = (): void => {
+    setIsAsked(true);
+    onShow();
+  };
   return (
     <p className="show-all">
       {texts.notShown(more)}{' '}
-      <button type="button" className="button" onClick={onShow}>
-        {texts.showAll}
-      </button>
+      {!isAsked && (
+        <button type="button" className="button" onClick={show}>
+          {texts.showAll}
+        </button>
+      )}
     </p>
   );
 }

@@ -12,7 +12,7 @@ import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
  */
 const ROW_BYTES_MAX = 48 * 1024 * 1024;
 /** The memory that the JavaScript objects for one change take, in addition to its data. */
-const ROW_OVERHEAD_BYTES = 300;
+const ROW_OVERHEAD_BYTES = 900;
 
 /**
  * The offset of the lower 32 bits of the sub-revision in a key of etcd's `key` bucket. Such a key consists of the main revision, a

@@ -11,6 +11,9 @@ import type { IndexedFiles } from './indexed-files.ts';
 import type { KeyRange, KeyVersion, KeyRows, MomentFacts, MomentKey, StoredMoment } from './moment.ts';
 import { RowPage } from './row-page.ts';
 
+/** Handling a key takes about as long as this many bytes. Without it, a walk over small keys would block a service for seconds. */
+const KEY_WORK_BYTES = 2_048;
+
 export function revisionMissing(
   source: string,
   { lowest, newest, wanted }: { lowest: Revision; newest: Revision; wanted: Revision },
@@ -108,7 +111,7 @@ export class StoreMoment implements StoredMoment {
     for (const position of this.#positions(range)) {
       const found = this.#files.index.at(position);
       visit(this.#usageOf(found));
-      if (yielder.due(found.key.length + found.newest.valueBytes)) await yielder.turn();
+      if (yielder.due(KEY_WORK_BYTES + found.key.length + found.newest.valueBytes)) await yielder.turn();
     }
   }
 
@@ -125,7 +128,7 @@ export class StoreMoment implements StoredMoment {
     for (const position of this.#positions(range)) {
       const found = this.#files.index.at(position);
       yield found;
-      if (yielder.due(found.key.length + found.newest.valueBytes)) await yielder.turn();
+      if (yielder.due(KEY_WORK_BYTES + found.key.length + found.newest.valueBytes)) await yielder.turn();
     }
   }
 
