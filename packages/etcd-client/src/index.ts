@@ -16,6 +16,7 @@ export { changeMembers, disarm, proveWrite } from './member-changes.ts';
 export { findCompactRevision } from './compact-revision.ts';
 export { readMemberFlags, readMemberQuota, readMemberSettings } from './member-settings.ts';
 export { readMemberDisk, type MemberDisk } from './member-disk.ts';
+export { readEtcdProcesses } from './local-member.ts';
 export { findLocalMembers } from './member-folders.ts';
 export { countOpenCalls, readPeerConnections, readQuotaMetric } from './member-metrics.ts';
 export { openEtcd3 } from './open-etcd3.ts';

@@ -63,12 +63,12 @@ const CHECK_MS_MAX = 30 * 60_000;
 
 /**
  * Returns the boot test, which starts a real etcd on a test restore and runs the user's check command against it. Returns undefined if no
- * etcd is installed. The command's output is discarded, because it may contain values from the backups.
+ * etcd is found. The command's output is discarded, because it may contain values from the backups.
  * @throws EtcdOpsError BINARY_MISSING if an etcd binary or a check command is configured, but no etcd can be run. If the check were
  * silently skipped, it would appear to have passed.
  */
-function createBootTest({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
-  const etcds = proofEtcd === 'none' ? [] : findEtcds(proofEtcd);
+async function createBootTest({ proofEtcd, proofCommand }: RestorerSettings, { endpoints }: ClusterSpec, opened: DisposableStack): Promise<Rehearsal | undefined> {
+  const etcds = proofEtcd === 'none' ? [] : await findEtcds(proofEtcd, { endpoints, opened });
   const check = proofCommand === undefined ? undefined : { command: proofCommand, timeoutMs: CHECK_MS_MAX };
   if (etcds.length > 0) return rehearseRecovery({ etcds, isOpen: false, check });
   if (check === undefined) return undefined;
@@ -303,7 +303,8 @@ function createVerifyLoop(
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
       const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
-      const rehearse = task.depth === 'prove' ? createBootTest(settings) : undefined;
+      using binaries = new DisposableStack();
+      const rehearse = task.depth === 'prove' ? await createBootTest(settings, work.spec, binaries) : undefined;
       return await inScratch(work, async (scratch) => {
         const options = { ...work, ...scratch, rehearse };
         const { summary } = await runVerifyTask(task, options);

@@ -64,7 +64,7 @@ test('it is installed, backs up the etcd of the host, is upgraded and purged, an
     'undeleted without flags: value',
     'waited: only-in-nats',
     'restored: first second ',
-    'booted as advised: until the first write',
+    'booted the running etcd: until the first write',
     'purge names: /var/lib/etcd-ops stay /etc/etcd-ops stays ',
     'purged: backups are as before',
     'left: /etc/etcd-ops/identity.txt ',

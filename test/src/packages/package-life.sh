@@ -114,9 +114,8 @@ echo "restored: $(grep -a -o -E 'first|second' /tmp/restored/member/snap/db | so
 
 # As with kubeadm, the only etcd program is that of the running member.
 rm -f /usr/bin/etcd /usr/local/bin/etcd
-advised=$(etcd-ops verify --boot 2>&1 | grep -o '/proc/[0-9]*/exe')
-etcd-ops verify --boot --etcd-binary "$advised" >/tmp/boot.log
-echo "booted as advised: $(grep -o 'until the first write' /tmp/boot.log)"
+etcd-ops verify --boot >/tmp/boot.log
+echo "booted the running etcd: $(grep -o 'until the first write' /tmp/boot.log)"
 
 echo key >/etc/etcd-ops/identity.txt
 before=$(cd /var/lib/etcd-ops && find . -type f -exec sha256sum {} + | sort | sha256sum)

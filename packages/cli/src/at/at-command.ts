@@ -15,8 +15,8 @@ const atFlags = {
   etcdBinary: text({
     value: 'program',
     defaultText: {
-      en: 'the installed etcd closest to the version of the backup',
-      zh: '已安装且与备份版本最接近的 etcd',
+      en: 'the installed etcd closest to the version of the backup, or else the etcd that runs on this host',
+      zh: '已安装且与备份版本最接近的 etcd，否则为本机正在运行的 etcd',
     },
     en: 'the etcd binary to start when the program is etcdctl',
     zh: '为 etcdctl 启动的 etcd',

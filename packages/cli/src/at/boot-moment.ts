@@ -1,6 +1,7 @@
 import type { ReadContext } from '@etcd-ops/actions/reads';
-import { bootRestore, findEtcds, waysToEtcd } from '@etcd-ops/actions/verify';
+import { bootRestore, findEtcds, WAYS_TO_ETCD } from '@etcd-ops/actions/verify';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
+import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import { UsageError } from '@etcd-ops/texts';
 import { momentOptionsAt } from '../moments/open-source.ts';
 import { withProgress } from '../output/progress-line.ts';
@@ -34,13 +35,17 @@ export async function bootMoment(
     };
     throw new UsageError([{ message, remedy }]);
   }
-  const etcds = findEtcds(options.etcdBinary);
+  const { backups } = context;
+  const repository = 'repository' in backups ? await backups.repository() : undefined;
+  const stored = repository && (await readStoredSpec(repository.store, repository.inventory.cluster));
+  using opened = new DisposableStack();
+  const etcds = await findEtcds(options.etcdBinary, { endpoints: stored?.spec?.endpoints ?? [], opened });
   if (etcds.length === 0) {
-    const { en, zh } = waysToEtcd();
+    const { en, zh } = WAYS_TO_ETCD;
     throw new EtcdOpsError('BINARY_MISSING', {
       message: {
-        en: 'etcdctl needs a temporary etcd, but no etcd binary is on PATH',
-        zh: 'etcdctl 需要一个临时 etcd，但 PATH 中没有 etcd 程序',
+        en: 'etcdctl needs a temporary etcd, but no etcd binary was found in PATH or in a container',
+        zh: 'etcdctl 需要一个临时 etcd，但在 PATH 和容器中都没有找到 etcd 程序',
       },
       remedy: {
         en: `${en} etcd-ops get can read keys without an etcd binary.`,
@@ -48,7 +53,6 @@ export async function bootMoment(
       },
     });
   }
-  const { backups } = context;
   const getDbPath = 'file' in backups ? () => backups.file() : undefined;
   await using planned = await planOpenMoment(options, facts, getDbPath, boot.signal);
   const etcd = await withProgress(options.progress, (onProgress) =>

@@ -1,4 +1,4 @@
-import { findEtcds, rehearseRecovery, waysToEtcd } from '@etcd-ops/actions/verify';
+import { findEtcds, rehearseRecovery, WAYS_TO_ETCD } from '@etcd-ops/actions/verify';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
@@ -13,18 +13,18 @@ export type BootOptions = IdentityOptions & Pick<VerifyOptions, 'clusterName' | 
  * standard error, which leaves standard output to the report.
  * @throws EtcdOpsError BINARY_MISSING
  */
-export async function openRehearsal(options: BootOptions, store: ObjectStore, line: ProgressLine): Promise<Rehearsal> {
-  const etcds = findEtcds(options.etcdBinary);
+export async function openRehearsal(options: BootOptions, store: ObjectStore, line: ProgressLine, opened: DisposableStack): Promise<Rehearsal> {
+  const stored = await readStoredSpec(store, options.clusterName);
+  const etcds = await findEtcds(options.etcdBinary, { endpoints: stored?.spec?.endpoints ?? [], opened });
   if (etcds.length === 0) {
     throw new EtcdOpsError('BINARY_MISSING', {
       message: {
-        en: '--boot needs to start etcd, but no etcd binary is in PATH',
-        zh: '--boot 需要启动 etcd，但 PATH 中没有',
+        en: '--boot needs to start etcd, but found no etcd binary in PATH or in a container',
+        zh: '--boot 需要启动 etcd，但在 PATH 和容器中都没有找到',
       },
-      remedy: waysToEtcd(),
+      remedy: WAYS_TO_ETCD,
     });
   }
-  const stored = await readStoredSpec(store, options.clusterName);
   const onOutput = (chunk: Buffer): void => {
     line.clear();
     process.stderr.write(chunk);

@@ -48,8 +48,9 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const { signal } = cancel;
   const layout = await readLayout(options, signal);
   const progressLine = new ProgressLine(process.stderr, options.progress);
+  using binaries = new DisposableStack();
   // With --boot, `rehearse` starts an etcd on the restored data.
-  const rehearse = options.boot ? await openRehearsal(options, layout.store, progressLine) : undefined;
+  const rehearse = options.boot ? await openRehearsal(options, layout.store, progressLine, binaries) : undefined;
   const identities = await identitiesOf(options);
   await using adopted = await convertForeignBackups(layout, options, signal);
   const { store } = adopted ?? layout;

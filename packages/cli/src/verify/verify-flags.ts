@@ -35,8 +35,8 @@ export const verifyFlags = {
   etcdBinary: text({
     value: 'program',
     defaultText: {
-      en: 'the installed etcd that is closest to the version of the backup',
-      zh: '已安装且与备份版本最接近的 etcd',
+      en: 'the installed etcd that is closest to the version of the backup, or else the etcd that runs on this host',
+      zh: '已安装且与备份版本最接近的 etcd，否则为本机正在运行的 etcd',
     },
     en: 'the etcd binary that --boot starts',
     zh: '--boot 启动的 etcd 程序',
