@@ -167,7 +167,7 @@ export {
   historyRequestSchema,
   type HistoryRequest,
 } from './messages/api/history-api.ts';
-export { readMomentShape, type MomentDescription } from './messages/api/read-api.ts';
+export { readMomentShape, withWait, type MomentDescription } from './messages/api/read-api.ts';
 export {
   deletedAnswerSchema,
   deletedListSchema,

@@ -23,11 +23,8 @@ import { needsRecordedMembers } from './request-members.ts';
 import { recordRefusal, RestoreRecord } from './restore-record.ts';
 import { warnOfRunningCluster } from './running-cluster.ts';
 import { findSharedTargets } from './shared-targets.ts';
+import { REPLY_MARGIN_MS, WAIT_MS_MAX } from './waiting-reply.ts';
 
-/** The longest wait for a result. NATS drops a reply after five minutes, the limit in the restorer's permissions (`allow_responses`). */
-const WAIT_MS_MAX = 270_000;
-/** Extra time in the reply timeout. It is used to queue the task, or to read the job's state once more before replying. */
-const REPLY_MARGIN_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
 const NOT_AWAITED =
   'The restore did not finish before this reply had to be sent. To get the result, send the job id to the NATS subject etcdops.job. Repeating the request without the job id starts another restore.';

@@ -1,32 +1,12 @@
 import { TAGGED_PIN_MS } from '@etcd-ops/actions/backup';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import {
-  apiEndpoint,
-  fleetAnswerSchema,
-  fleetRequestSchema,
-  liveRequestSchema,
-  NodeWatch,
-  pinAnswerSchema,
-  pinRequestSchema,
-  settingsAnswerSchema,
-  settingsRequestSchema,
-  viewAnswerSchema,
-  viewRequestSchema,
-  type ApiEndpoint,
-  type FleetAnswer,
-  type FleetRequest,
-  type LiveRequest,
-  type ViewRequest,
-  clusterSpecSchema,
-  type ClusterSpec,
-  type SettingsAnswer,
-} from '@etcd-ops/bus';
+import { apiEndpoint, clusterSpecSchema, fleetAnswerSchema, fleetRequestSchema, liveRequestSchema, NodeWatch, pinAnswerSchema, pinRequestSchema, settingsAnswerSchema, settingsRequestSchema, viewAnswerSchema, viewRequestSchema, withWait, type ApiEndpoint, type ClusterSpec, type FleetAnswer, type FleetRequest, type LiveRequest, type SettingsAnswer, type ViewRequest } from '@etcd-ops/bus';
 import { listingCacheOf, readRetentionRecords, repeatEvery, responseTimeout } from '@etcd-ops/core';
 import { isSameRetention, type IdentityLoader, type ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
-import type { ReadSessions } from '../reads/read-sessions.ts';
+import { pageTimeoutMs, type ReadSessions, type Waiting } from '../reads/read-sessions.ts';
 import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { isChange, type LiveClusters } from './live-clusters.ts';
@@ -171,9 +151,10 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
   const reader = `view.${sessions.reader}`;
   const endpoint = {
     description: 'Reads backups for the pages of the console',
-    request: viewRequestSchema,
+    request: withWait(viewRequestSchema),
+    timeoutOf: pageTimeoutMs,
     answer: viewAnswerSchema,
-    handler: async (request: ViewRequest) => await sessions.begin('view', () => partsOf(request)),
+    handler: async ({ wait, ...request }: ViewRequest & Waiting) => await sessions.begin('view', () => partsOf(request), { wait }),
   };
   async function* partsOf(request: ViewRequest): AsyncGenerator<ReadPart, void, undefined> {
     const view = await views.read(request);
@@ -181,8 +162,8 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
     yield await gzippedPart(view);
   }
   return [
-    apiEndpoint<ViewRequest, unknown>({ ...endpoint, name: 'view' }),
-    apiEndpoint<ViewRequest, unknown>({ ...endpoint, name: 'view-here', subject: reader }),
+    apiEndpoint<ViewRequest & Waiting, unknown>({ ...endpoint, name: 'view' }),
+    apiEndpoint<ViewRequest & Waiting, unknown>({ ...endpoint, name: 'view-here', subject: reader }),
   ];
 }
 
@@ -191,13 +172,14 @@ export function createLiveApi(sessions: ReadSessions, clusters: LiveClusters): A
   async function* partsOf(request: LiveRequest, signal: AbortSignal): AsyncGenerator<ReadPart, void, undefined> {
     yield await gzippedPart(await clusters.answer(request, signal));
   }
-  return apiEndpoint<LiveRequest, unknown>({
+  return apiEndpoint<LiveRequest & Waiting, unknown>({
     name: 'live',
     description: 'Reads and edits running clusters for the pages of the console',
-    request: liveRequestSchema,
+    request: withWait(liveRequestSchema),
+    timeoutOf: pageTimeoutMs,
     answer: viewAnswerSchema,
-    handler: async (request) =>
-      await sessions.begin('view', ({ signal }) => partsOf(request, signal), { isChange: isChange(request.call) }),
+    handler: async ({ wait, ...request }) =>
+      await sessions.begin('view', ({ signal }) => partsOf(request, signal), { isChange: isChange(request.call), wait }),
   });
 }
 

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, monotonicMs } from '@etcd-ops/core';
 import type { PageContent } from './read-parts.ts';
 
 export interface ReadProgress {
@@ -17,7 +17,10 @@ export interface NumberedPage {
 
 /** Creates the pages of one reply on demand. The most recent page stays available, in case the message that contained it was lost. */
 export class PagedRead implements AsyncDisposable {
+  /** When a page was last requested or became ready. */
   usedMs = 0;
+  /** True while a page is being prepared. */
+  isBusy = false;
   progress: ReadProgress = { phase: 'plan', bytesDone: 0, bytesTotal: 0 };
   readonly #pages: AsyncGenerator<PageContent, void, undefined>;
   #number = -1;
@@ -33,7 +36,11 @@ export class PagedRead implements AsyncDisposable {
   page(number: number): Promise<NumberedPage> {
     if (number === this.#number + 1) {
       this.#number = number;
-      this.#page = this.#next(this.#page);
+      this.isBusy = true;
+      this.#page = this.#next(this.#page).finally(() => {
+        this.isBusy = false;
+        this.usedMs = monotonicMs();
+      });
       // Avoid an unhandled rejection if the client has stopped waiting. The client gets the error when it requests the page again.
       this.#page.catch(() => undefined);
     }

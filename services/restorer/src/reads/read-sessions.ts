@@ -1,13 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { pageSubject, type Bus } from '@etcd-ops/bus';
 import { monotonicMs, stretched, withTimeout } from '@etcd-ops/core';
+import { REPLY_MARGIN_MS, WAIT_MS_MAX } from '../waiting-reply.ts';
 import { OpenMoments } from './open-moments.ts';
 import { noSuchPage, PagedRead } from './paged-read.ts';
 import type { ReadContext } from './read-context.ts';
 import { pagesOf, type ReadPart } from './read-parts.ts';
 
 /** The list fields of each kind of reply. On a page without entries, these lists are present but empty. */
-const LIST_FIELDS = {
+export const LIST_FIELDS = {
   get: ['kvs'],
   history: ['history'],
   diff: ['changes'],
@@ -25,7 +26,7 @@ export interface ReadSessionsOptions extends Pick<ReadContext, 'service' | 'iden
   concurrencyMax: number | undefined;
 }
 
-/** A page that takes longer than this is replaced by a progress message. The limit is below the 5 s timeout of `nats req`. */
+/** Without `wait`, a page that takes longer than this is replaced by a progress message. The limit is below the 5 s timeout of `nats req`. */
 const ANSWER_WITHIN_MS = 3_000;
 /** How long the state of a paged reply is kept if the client does not request the next page. */
 const READ_IDLE_MS = 60_000;
@@ -34,6 +35,15 @@ const SESSIONS_MAX = 64;
 const PAGE_BYTES_MAX = 512 * 1024;
 /** Space that is reserved in each message for headers, and for the fields that every page has. */
 const PAGE_OVERHEAD_BYTES = 8 * 1024;
+
+export interface Waiting {
+  wait?: boolean | undefined;
+}
+
+/** Returns the reply timeout for a request that waits for its page, or undefined for the service's default. */
+export function pageTimeoutMs({ wait }: Waiting): number | undefined {
+  return wait === true ? WAIT_MS_MAX + REPLY_MARGIN_MS : undefined;
+}
 
 /**
  * Serves answers that are too large or too slow for one NATS reply. An answer is sent in pages, and its state between pages is called a
@@ -65,7 +75,7 @@ export class ReadSessions implements AsyncDisposable {
   async begin(
     name: ReadName,
     partsOf: (context: ReadContext) => AsyncIterable<ReadPart>,
-    { isChange = false }: { isChange?: boolean } = {},
+    { isChange = false, wait }: Waiting & { isChange?: boolean } = {},
   ): Promise<object> {
     // Make space for the new session.
     this.#evict(SESSIONS_MAX - 1);
@@ -83,7 +93,7 @@ export class ReadSessions implements AsyncDisposable {
     // the reply is lost. Keeping them all would evict the requests of other clients.
     const session = { name, read, isKept: name !== 'view' };
     this.#sessions.set(id, session);
-    const first = await this.page(id, 0);
+    const first = await this.page(id, 0, { wait });
     // Keep the reply to a modification. After a slow request, the client can then ask on `next` for the result, without repeating the
     // modification.
     session.isKept ||= isChange;
@@ -91,7 +101,7 @@ export class ReadSessions implements AsyncDisposable {
   }
 
   /** Returns a further page of a read. Throws USAGE if the read has expired. */
-  async page(id: string, number: number): Promise<object> {
+  async page(id: string, number: number, { wait }: Waiting = {}): Promise<object> {
     const session = this.#sessions.get(id);
     if (session === undefined) throw noSuchPage();
     // Move the session to the end, which keeps the map sorted by last use.
@@ -99,7 +109,8 @@ export class ReadSessions implements AsyncDisposable {
     this.#sessions.set(id, session);
     const { name, read, isKept } = session;
     read.usedMs = monotonicMs();
-    const page = await withTimeout(read.page(number), stretched(ANSWER_WITHIN_MS)).catch((error: unknown) => {
+    const waitMs = wait === true ? WAIT_MS_MAX : stretched(ANSWER_WITHIN_MS);
+    const page = await withTimeout(read.page(number), waitMs).catch((error: unknown) => {
       if (!isKept) this.#sessions.delete(id);
       throw error;
     });
@@ -123,7 +134,7 @@ export class ReadSessions implements AsyncDisposable {
   #evict(keep: number): void {
     const idleBeforeMs = monotonicMs() - READ_IDLE_MS;
     for (const [id, { read }] of this.#sessions) {
-      if (this.#sessions.size <= keep && read.usedMs >= idleBeforeMs) continue;
+      if (this.#sessions.size <= keep && (read.isBusy || read.usedMs >= idleBeforeMs)) continue;
       this.#sessions.delete(id);
       void read[Symbol.asyncDispose]();
     }

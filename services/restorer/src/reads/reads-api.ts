@@ -1,31 +1,12 @@
 import { compareDeletions, listDeleted } from '@etcd-ops/actions/deleted';
-import {
-  apiEndpoint,
-  deletedAnswerSchema,
-  deletedRequestSchema,
-  diffAnswerSchema,
-  diffRequestSchema,
-  getAnswerSchema,
-  getRequestSchema,
-  historyAnswerSchema,
-  historyRequestSchema,
-  rollbackAnswerSchema,
-  rollbackRequestSchema,
-  undeleteAnswerSchema,
-  undeleteRequestSchema,
-  usageAnswerSchema,
-  usageRequestSchema,
-  viewAnswerSchema,
-  type ApiEndpoint,
-  type DeletedRequest,
-} from '@etcd-ops/bus';
+import { apiEndpoint, deletedAnswerSchema, deletedRequestSchema, diffAnswerSchema, diffRequestSchema, getAnswerSchema, getRequestSchema, historyAnswerSchema, historyRequestSchema, rollbackAnswerSchema, rollbackRequestSchema, undeleteAnswerSchema, undeleteRequestSchema, usageAnswerSchema, usageRequestSchema, viewAnswerSchema, withWait, type ApiEndpoint, type DeletedRequest } from '@etcd-ops/bus';
 import { runAsPodJob } from '@etcd-ops/core';
 import { z } from 'zod';
 import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
 import { unpackParts, type PackedParts } from './packed-parts.ts';
 import { openRepository, requestedBackups, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
-import type { ReadName, ReadSessions } from './read-sessions.ts';
+import { pageTimeoutMs, type ReadName, type ReadSessions, type Waiting } from './read-sessions.ts';
 import { answerRollback, answerUndelete, type WritingContext } from './answer-undo.ts';
 
 const pageAnswerSchema = z.discriminatedUnion('read', [
@@ -48,41 +29,42 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
     readEndpoint(sessions, {
       name: 'get',
       description: 'Reads keys and values as they were at a point in time',
-      request: getRequestSchema,
+      request: withWait(getRequestSchema),
       answer: getAnswerSchema,
       read: answerGet,
     }),
     readEndpoint(sessions, {
       name: 'history',
       description: 'Lists every revision that changed a key',
-      request: historyRequestSchema,
+      request: withWait(historyRequestSchema),
       answer: historyAnswerSchema,
       read: answerHistory,
     }),
     readEndpoint(sessions, {
       name: 'diff',
       description: 'Shows what changed between two points in time',
-      request: diffRequestSchema,
+      request: withWait(diffRequestSchema),
       answer: diffAnswerSchema,
       read: answerDiff,
     }),
     readEndpoint(sessions, {
       name: 'usage',
       description: "Shows which key prefixes use the space in etcd's database",
-      request: usageRequestSchema,
+      request: withWait(usageRequestSchema),
       answer: usageAnswerSchema,
       read: answerUsage,
     }),
-    apiEndpoint<object, unknown>({
+    apiEndpoint<Waiting, unknown>({
       name: 'page',
       subject: `page.${sessions.reader}.>`,
       description:
         'Returns the next page of a reply. Each page contains the NATS subject to which you send the request for the next page',
-      request: z.strictObject({}),
+      request: withWait(z.strictObject({})),
+      timeoutOf: pageTimeoutMs,
       answer: pageAnswerSchema,
-      handler: (_, { subject }) => {
+      handler: (waiting, { subject }) => {
         const [id = '', number = ''] = subject.split('.').slice(-2);
-        return sessions.page(id, Number(number));
+        return sessions.page(id, Number(number), waiting);
       },
     }),
   ];
@@ -93,7 +75,7 @@ export function createDeletedApi(sessions: ReadSessions): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'deleted',
     description: 'Lists deletions, newest first',
-    request: deletedRequestSchema,
+    request: withWait(deletedRequestSchema),
     answer: deletedAnswerSchema,
     read: readDeleted,
   });
@@ -104,7 +86,7 @@ export function createUndeleteApi(sessions: ReadSessions, writing: WritingContex
   return readEndpoint(sessions, {
     name: 'undelete',
     description: 'Undeletes keys in the live cluster',
-    request: undeleteRequestSchema,
+    request: withWait(undeleteRequestSchema),
     answer: undeleteAnswerSchema,
     read: (request, context) => allAtOnce(() => answerUndelete(request, { ...context, ...writing }), context),
   });
@@ -115,7 +97,7 @@ export function createRollbackApi(sessions: ReadSessions, writing: WritingContex
   return readEndpoint(sessions, {
     name: 'rollback',
     description: 'Rolls keys in the live cluster back to a point in time',
-    request: rollbackRequestSchema,
+    request: withWait(rollbackRequestSchema),
     answer: rollbackAnswerSchema,
     read: (request, context) => allAtOnce(() => answerRollback(request, { ...context, ...writing }), context),
   });
@@ -137,13 +119,15 @@ interface ReadEndpoint<Request> {
   description: string;
   request: z.ZodType<Request>;
   answer: z.ZodType;
-  read: (request: Request, context: ReadContext) => AsyncIterable<ReadPart>;
+  read: (request: Omit<Request, 'wait'>, context: ReadContext) => AsyncIterable<ReadPart>;
 }
 
-function readEndpoint<Request>(sessions: ReadSessions, { read, ...endpoint }: ReadEndpoint<Request>): ApiEndpoint {
+function readEndpoint<Request extends Waiting>(sessions: ReadSessions, { read, ...endpoint }: ReadEndpoint<Request>): ApiEndpoint {
   return apiEndpoint<Request, unknown>({
     ...endpoint,
-    handler: (request) => sessions.begin(endpoint.name, (context) => read(request, context)),
+    timeoutOf: pageTimeoutMs,
+    // `wait` is not part of what is read, so a plan can be applied with or without it.
+    handler: ({ wait, ...request }) => sessions.begin(endpoint.name, (context) => read(request, context), { wait }),
   });
 }
 

@@ -4,7 +4,9 @@ import type { AnsweredRequest, Correction, Refusal } from '@etcd-ops/bus';
 import { monotonicMs, withTimeout } from '@etcd-ops/core';
 import { MOMENT_OPTIONS } from '@etcd-ops/texts';
 import { z } from 'zod';
+import { LIST_FIELDS } from '../reads/read-sessions.ts';
 import { choicesOf } from '../request-errors.ts';
+import { NATS_FLAGS } from '../waiting-reply.ts';
 import { isFields, readLooseFields, type Fields } from './loose-fields.ts';
 import { mendFields, nameMeant, type MendedFields } from './mend-fields.ts';
 import { changed, proposalsFor, type Proposal } from './proposals.ts';
@@ -15,7 +17,6 @@ const CLUSTERS_MAX = 20;
 const CONSOLE_ENDPOINTS = new Set(['live', 'view', 'view-here', 'page']);
 /** The minimum time for a dry run, even if the reply is already late. It is enough for the checks that do not need the store. */
 const DRY_RUN_MS_MIN = 300;
-const NATS_FLAGS = ['--raw', '--timeout', '5m'];
 const SHOW_CLUSTERS: Proposal = {
   endpoint: 'status',
   fields: { short: true },
@@ -167,7 +168,8 @@ function listRestorableProposal(cluster: string): Proposal {
 }
 
 function toCorrection({ endpoint, fields, notes }: Proposal): Correction {
-  const request = endpoint === 'restore' ? { ...fields, wait: fields['wait'] ?? true } : fields;
+  const canWait = endpoint === 'restore' || endpoint in LIST_FIELDS;
+  const request = canWait ? { ...fields, wait: fields['wait'] ?? true } : fields;
   const waitNote = `The suggested command sets "wait", so its reply contains the result of the restore. If no reply arrives, the restore still continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
   return {
     command: requestCommand(endpoint, request, NATS_FLAGS),

@@ -8,6 +8,7 @@ import {
   type UndeleteRequest,
 } from '@etcd-ops/bus';
 import { composeCall, shellLine, commandPrefix, type LocalizedText } from '@etcd-ops/texts';
+import { NATS_FLAGS } from '../waiting-reply.ts';
 import { readLooseFields } from './loose-fields.ts';
 import { mendFields } from './mend-fields.ts';
 
@@ -23,7 +24,7 @@ export function howToApply(
   plan: string,
 ): { note?: string; command?: string } {
   if (request.write !== undefined || request.atOnce === true) return {};
-  const command = requestCommand(endpoint, { ...request, write: plan }, ['--raw', '--timeout', '5m']);
+  const command = requestCommand(endpoint, { ...request, write: plan, wait: true }, NATS_FLAGS);
   return {
     note: 'This is only a plan, and nothing was written. To apply it, send the same request again, with the value of "plan" in the field "write".',
     ...(command.length <= COMMAND_LENGTH_MAX && { command }),
@@ -36,7 +37,8 @@ export function howToApply(
  */
 export function adviseComposeUndo(endpoint: string, requestText: string): LocalizedText | undefined {
   if (endpoint !== 'undelete' && endpoint !== 'rollback') return undefined;
-  const given = readLooseFields(requestText) ?? {};
+  // A command always waits for its result.
+  const { wait: _wait, ...given } = readLooseFields(requestText) ?? {};
   // Only a restorer knows the API server that `kubeTarget` names.
   if (composeCall() === undefined || 'kubeTarget' in given) return undefined;
   // The first word is `etcd-ops`, which the deployment's prefix replaces. Without a valid request, suggest the help.

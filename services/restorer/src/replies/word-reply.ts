@@ -9,6 +9,7 @@ import { withPrefixedCommands } from './reply-texts.ts';
 import { typedZoneOf, withTimesIn } from './reply-times.ts';
 import type { ReplyHost } from './try-proposal.ts';
 import { adviseComposeUndo } from './undo-advice.ts';
+import { wordUnfinished } from './unfinished-reply.ts';
 
 /** Deadline for testing suggested corrections, measured from the request's arrival. `nats req` waits only five seconds for the reply. */
 const REPLY_MS_MAX = 3_000;
@@ -38,7 +39,7 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const lacksCredentials = asked.failure?.facts?.['noWriter'] !== undefined;
   const composeAdvice = lacksCredentials ? adviseComposeUndo(asked.endpoint.name, asked.text)?.en : undefined;
   const error = refusal && { ...refusal, message, remedy: composeAdvice ?? remedy, ...corrected };
-  const reply = { ...answer, ...warningsOfMoment(answer), ...(error && { error }), earlier: earlierRestore };
+  const reply = { ...wordUnfinished(answer), ...warningsOfMoment(answer), ...(error && { error }), earlier: earlierRestore };
   // Use the zone in which the user typed a time, or else the zone that was recorded with the job.
   const zone = typedZoneOf(requestFields) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);

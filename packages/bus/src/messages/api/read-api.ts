@@ -61,6 +61,11 @@ export const comparedSideSchema = z.object({
   reached: isoTimeSchema.exactOptional(),
 });
 
+/** Adds the field `wait` to a request whose answer comes in pages. With it, the reply waits for the page instead of reporting progress. */
+export function withWait<Shape extends z.core.$ZodShape>(request: z.ZodObject<Shape, z.core.$strict>) {
+  return request.extend({ wait: z.boolean().exactOptional() });
+}
+
 /** Fields of every page of an answer. */
 export const pageShape = {
   /**
