@@ -1,5 +1,6 @@
 export { ERROR_CODES, type ErrorCode, generalRemedy } from './base/error-codes.ts';
 export { parseEnvironmentFile } from './base/environment-file.ts';
+export { countValues } from './base/count-values.ts';
 export { firstIndex } from './base/first-index.ts';
 export { PackBehind } from './repository/pack-behind.ts';
 export { Random } from './base/random.ts';

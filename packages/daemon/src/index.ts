@@ -67,7 +67,7 @@ export { readSealedFiles, renewSealedFiles } from './run/sealed-files.ts';
 export { changedSettings } from './fleet/changed-settings.ts';
 export { sharedEndpoints } from './fleet/cluster-warnings.ts';
 export { clusterFileWarnings, settingsFileWarnings } from './fleet/file-warnings.ts';
-export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fleet-file.ts';
+export { parseClusters, readFleetFile, readFleetText, type Fleet, parseFleet } from './fleet/fleet-file.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
 export { natsOfFile, stateDirsOfFile } from './fleet/addresses-of-file.ts';
 

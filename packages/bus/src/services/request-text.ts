@@ -1,4 +1,4 @@
-import { tryParseJson } from '@etcd-ops/core';
+import { countValues, EtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import { apiSubject } from '../names.ts';
 
 /**
@@ -19,6 +19,21 @@ export function requestCommand(endpoint: string, request: object, flags: readonl
 export function parseRequestText(text: string): unknown {
   if (text === '') return {};
   return tryParseJson(text.startsWith(String.raw`{\"`) ? String(tryParseJson(`"${text}"`)) : text);
+}
+
+/** The largest valid requests list 1,000 keys. */
+const VALUES_MAX = 20_000;
+
+/**
+ * Refuses a request before its validation, which needs some hundred bytes for each wrong value. A megabyte can hold half a million values.
+ * @throws EtcdOpsError USAGE
+ */
+export function requireFewValues(body: unknown): void {
+  if (countValues(body) <= VALUES_MAX) return;
+  throw new EtcdOpsError('USAGE', {
+    message: { en: `The request has more than ${VALUES_MAX} values`, zh: `请求包含超过 ${VALUES_MAX} 个值` },
+    remedy: { en: 'Select the keys by a prefix, or send several requests.', zh: '请用前缀选择 key，或分多次请求。' },
+  });
 }
 
 /**

@@ -8,7 +8,7 @@ import { API_NAME } from '../names.ts';
 import { failureOf } from '../tasks/failure-of.ts';
 import { type ApiErrorBody, errorBody, FACTS_HEADER, statusOf } from './api-error.ts';
 import { invalidRequest } from './invalid-request.ts';
-import { parseRequestText, PLAIN_HEADER } from './request-text.ts';
+import { parseRequestText, PLAIN_HEADER, requireFewValues } from './request-text.ts';
 
 /** Statistics that the client library keeps per endpoint and shows in `nats micro stats`. */
 interface EndpointStats {
@@ -246,6 +246,7 @@ async function runHandlerWithTimeout(
 
 function parseBody(message: ServiceMsg): unknown {
   const body = parseRequestText(message.string());
+  requireFewValues(body);
   if (body !== undefined) return body;
   throw new EtcdOpsError('USAGE', {
     message: { en: 'The request is not valid JSON', zh: '请求不是有效的 JSON' },

@@ -1,7 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
 import type { Bus, ClusterSpec } from '@etcd-ops/bus';
 import { readRecipients } from '@etcd-ops/core';
-import { readSettingsText } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
@@ -18,7 +17,7 @@ import {
   editCluster,
   hasLabels,
   labelsOf,
-  parseClusters,
+  parseClusters, readFleetText,
   readSpecs,
   removeCluster,
   readFleetSpec,
@@ -28,7 +27,6 @@ import type { ClusterCommandOptions } from './cluster-flags.ts';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
 
-const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Changes or lists the backed-up clusters.
@@ -88,15 +86,10 @@ function userWithoutPassword({ etcdUsername, etcdPasswordFile }: ClusterCommandO
 }
 
 async function readClusters(path: string, preset?: PresetName): Promise<ClusterSpec[]> {
-  const text = await readSettingsText(path, {
-    code: 'CONFIG_INVALID',
-    bytesMax: FILE_BYTES_MAX,
-    openInput: () => process.stdin,
-    remedy: {
+  const text = await readFleetText(path, {
       en: 'Use --file with a file that describes one cluster, or several clusters in the format that `up` uses. To read standard input, use `--file -`.',
       zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
-    },
-  });
+    });
   if (path === '-') return parseClusters(text, { name: 'standard input', directory: '.', preset });
   return parseClusters(text, { name: basename(path), directory: dirname(resolve(path)), preset });
 }

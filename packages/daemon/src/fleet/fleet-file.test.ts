@@ -291,3 +291,23 @@ test.each(['[', '{a: ', '- ', '? '])('100,000 levels of "%s" are refused at the 
     'f, line 2: it is nested more than 100 levels deep',
   );
 });
+
+describe('a file that is too large to check', () => {
+  const times = (count: number, line: (index: number) => string): string => Array.from({ length: count }, (_, index) => line(index)).join('');
+  const labels = (count: number): string => `labels: { ${times(count, (index) => `l${index}: a, `)} }`;
+
+  test.each([
+    ['too many clusters', `clusters:\n${'- {}\n'.repeat(10_005)}`, /line 10003: a list or map has more than 10000 entries/],
+    ['too many lines', '\n'.repeat(400_001), /too large/],
+    ['too many documents', '---\n'.repeat(100_000), /too large/],
+    ['a long quoted text', `a: "${'\\t'.repeat(500_000)}"`, /too large/],
+    ['a large cluster', `clusters:\n- {}\n- { ${labels(9_999)} }`, /line 3: .* more than 10000 values/],
+    ['large defaults', `defaults: { ${labels(700)} }\nclusters:\n${'- {}\n'.repeat(1_000)}`, /more than 600000 values/],
+  ])('is refused with one message: %s', (_, text, message) => {
+    expect(problems(text)).toEqual([expect.stringMatching(message)]);
+  });
+
+  test.each([`clusters:\n${'- { name: a }\n'.repeat(300)}`, ']\n'.repeat(300)])('lists only its first mistakes', (text) => {
+    expect(problems(text)).toHaveLength(100);
+  });
+});

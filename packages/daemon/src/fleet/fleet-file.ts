@@ -1,7 +1,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { withEtcdConfigRefused } from '@etcd-ops/actions/start-files';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
-import { issueText } from '@etcd-ops/core';
+import { countValues, issueText } from '@etcd-ops/core';
 import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isNode, type Document, type LineCounter } from 'yaml';
@@ -24,7 +24,15 @@ const PLACEHOLDER = {
   problem: { en: 'the placeholder CHANGE-ME has not been replaced', zh: '模板中的 CHANGE-ME 尚未替换' },
   remedy: { en: 'Replace CHANGE-ME with your own value.', zh: '请把 CHANGE-ME 替换为实际的值。' },
 };
-const FILE_BYTES_MAX = 16 * 1024 * 1024;
+/** 10,000 clusters with three endpoints and certificates each have about 2 MiB. `readYaml` limits the memory for a smaller file. */
+const FILE_BYTES_MAX = 4 * 1024 * 1024;
+/** Validation needs memory for each value, and each cluster gets a copy of the defaults. */
+const [CLUSTER_VALUES_MAX, FLEET_VALUES_MAX] = [10_000, 600_000];
+const PROBLEMS_MAX = 100;
+const TOO_LARGE_REMEDY = {
+  en: 'Move the settings that clusters share to `defaults`, or split the clusters into several fleets (docs/operations/fleet.md#many-clusters-up).',
+  zh: '请把各集群共用的设置移到 `defaults`，或把集群拆分为多个 fleet（docs/zh/operations/fleet.md#many-clusters-up）。',
+};
 const DEFAULT_REMEDY = {
   en: 'Correct the value; docs/operations/fleet.md shows a complete example.',
   zh: '请更正该值；完整示例见 docs/zh/operations/fleet.md。',
@@ -44,19 +52,14 @@ type Path = readonly PropertyKey[];
 /**
  * Reads the clusters of a YAML file. Relative paths in the file are resolved against its directory. `mayBeEmpty` accepts `clusters: []`,
  * `preset` overrides the file's preset, and `refusesPlaceholder` rejects a CHANGE-ME that is not in a comment.
- * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when the file cannot be read.
+ * @throws UsageError listing the first 100 mistakes, each with its line and remedy; EtcdOpsError CONFIG_INVALID when the file cannot be read.
  */
 export async function readFleetFile(
   path: string,
   options: { mayBeEmpty?: boolean; preset?: PresetName | undefined; refusesPlaceholder?: boolean } = {},
 ): Promise<Fleet> {
   const { mayBeEmpty = false, preset, refusesPlaceholder = false } = options;
-  const text = await readSettingsText(path, {
-    code: 'CONFIG_INVALID',
-    bytesMax: FILE_BYTES_MAX,
-    openInput: () => process.stdin,
-    remedy: { en: 'Specify the file that lists the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
-  });
+  const text = await readFleetText(path, { en: 'Specify the file that lists the clusters with --config.', zh: '请用 --config 指定集群配置文件。' });
   const name = basename(path);
   // The line of the first placeholder, counted from 1, or 0 if there is none.
   const line = refusesPlaceholder ? text.split('\n').findIndex((one) => /^[^#]*CHANGE-ME/.test(one)) + 1 : 0;
@@ -64,6 +67,17 @@ export async function readFleetFile(
   const origin = { name, directory: dirname(resolve(path)), preset };
   // The wrapper gives a specific error if the file is etcd's own configuration file.
   return withEtcdConfigRefused(name, text, () => openReader(text, origin).read({ mayBeEmpty }));
+}
+
+/** Reads the text of a fleet file, or standard input for `-`. `remedy` is the advice for a file that cannot be read. */
+export function readFleetText(path: string, remedy: LocalizedText): Promise<string> {
+  return readSettingsText(path, {
+    code: 'CONFIG_INVALID',
+    bytesMax: FILE_BYTES_MAX,
+    openInput: () => process.stdin,
+    remedy,
+    tooLargeRemedy: TOO_LARGE_REMEDY,
+  });
 }
 
 /** Parses the text of a fleet file, as `readFleetFile` does. */
@@ -86,15 +100,6 @@ interface FileOrigin {
 }
 
 function openReader(text: string, origin: FileOrigin): FleetReader {
-  if (text.length > FILE_BYTES_MAX) {
-    throw invalidFile(origin.name, [
-      {
-        line: 1,
-        problem: { en: 'the file is too large', zh: '文件过大' },
-        remedy: { en: 'Split the file into smaller files.', zh: '请拆分该文件。' },
-      },
-    ]);
-  }
   const { document, lines, faults } = readYaml(text, { uniqueKeys: true, merge: true });
   if (faults.length > 0) {
     throw invalidFile(
@@ -102,7 +107,7 @@ function openReader(text: string, origin: FileOrigin): FleetReader {
       faults.map(({ line, code, problem }) =>
         code === 'MULTIPLE_DOCS'
           ? { line, ...SECOND_DOCUMENT }
-          : { line, problem, remedy: { en: 'Correct the YAML in that line.', zh: '请更正该处的 YAML。' } },
+          : { line, problem, remedy: code === 'TOO_LARGE' ? TOO_LARGE_REMEDY : { en: 'Correct the YAML in that line.', zh: '请更正该处的 YAML。' } },
       ),
     );
   }
@@ -153,7 +158,7 @@ class FleetReader {
     if (!parsed.success) this.#addIssues(parsed.error.issues, []);
     const { clusters: written, defaults, preset, ...settings } = parsed.data ?? extractClusters(value);
     const clusters = written.flatMap((cluster, index) =>
-      this.#readCluster(cluster, { defaults, preset }, ['clusters', index]),
+      this.#isFull() ? [] : this.#readCluster(cluster, { defaults, preset }, ['clusters', index]),
     );
     this.#addDuplicateNames(written);
     if (this.#problems.length > 0) throw invalidFile(this.#origin.name, this.#problems);
@@ -184,11 +189,40 @@ class FleetReader {
 
   #plainValue(): unknown {
     try {
-      return plainValue(this.#document);
+      return this.#withinLimits(plainValue(this.#document));
     } catch (error) {
       if (!(error instanceof NoPlainValue)) throw error;
       throw invalidFile(this.#origin.name, [{ line: 1, problem: error.said, remedy: error.remedy }]);
     }
+  }
+
+  /** Refuses a file whose validation would need too much memory. */
+  #withinLimits(value: unknown): unknown {
+    const file = withoutExtensions(value);
+    const { clusters, ...settings } = isPlain(file) ? file : { clusters: undefined, file };
+    const shared = countValues((settings as { defaults?: unknown }).defaults);
+    const sizes = [clusters].flat().map((cluster) => countValues(cluster) + shared);
+    const largeAt = sizes.findIndex((size) => size > CLUSTER_VALUES_MAX);
+    const refuse = (path: Path, problem: LocalizedText): never => {
+      throw invalidFile(this.#origin.name, [{ line: this.#lineOf(path), problem, remedy: TOO_LARGE_REMEDY }]);
+    };
+    if (largeAt >= 0 || countValues(settings) > CLUSTER_VALUES_MAX) {
+      refuse(largeAt < 0 ? [] : ['clusters', largeAt], {
+        en: `these settings have more than ${CLUSTER_VALUES_MAX} values`,
+        zh: `这些设置超过 ${CLUSTER_VALUES_MAX} 个值`,
+      });
+    }
+    if (sizes.reduce((sum, size) => sum + size, 0) > FLEET_VALUES_MAX) {
+      refuse(['clusters'], {
+        en: `with their defaults, the clusters have more than ${FLEET_VALUES_MAX} values`,
+        zh: `加上默认值后，各集群共有超过 ${FLEET_VALUES_MAX} 个值`,
+      });
+    }
+    return value;
+  }
+
+  #isFull(): boolean {
+    return this.#problems.length >= PROBLEMS_MAX;
   }
 
   /** Returns the spec of one cluster, or records its problems and returns an empty list. `prefix` is the cluster's path in the file. */
@@ -211,10 +245,11 @@ class FleetReader {
 
   /** Reports duplicate cluster names. Two such clusters would share a repository, and destroy each other's backups. */
   #addDuplicateNames(written: readonly Record<string, unknown>[]): void {
-    const names = written.map(({ name }) => name);
-    for (const [index, name] of names.entries()) {
-      const first = names.indexOf(name);
-      if (typeof name !== 'string' || first === index) continue;
+    const firsts = new Map<unknown, number>();
+    for (const [index, { name }] of written.entries()) {
+      const first = firsts.get(name) ?? index;
+      firsts.set(name, first);
+      if (typeof name !== 'string' || first === index || this.#isFull()) continue;
       const line = this.#lineOf(['clusters', index, 'name']);
       this.#problems.push({
         line,
@@ -274,6 +309,7 @@ class FleetReader {
 
   /** Adds a problem unless it is already listed. A mistake in `defaults` is then reported once, and not for every cluster. */
   #add(path: Path, problem: LocalizedText, remedy: LocalizedText): void {
+    if (this.#isFull()) return;
     const found = { line: this.#lineOf(path), problem, remedy };
     const inDefaults = path[0] === 'defaults';
     // Removes the prefix that `withClusterName` has added.

@@ -16,10 +16,10 @@ export class NoPlainValue extends Error {
 }
 
 /**
- * The maximum number of values after aliases are expanded. It is far above what a file with 10,000 clusters needs. The YAML library's own
+ * The maximum number of keys and values after aliases are expanded. It allows 100 for each of 10,000 clusters. The YAML library's own
  * limit is unsuitable, because it allows only 100 uses of an anchor.
  */
-const VALUES_MAX = 5_000_000;
+const VALUES_MAX = 1_000_000;
 
 /** Converts the document to data. Throws NoPlainValue for aliases that are undefined, circular, or would exceed the size limit. */
 export function plainValue(document: Document.Parsed): unknown {

@@ -6,6 +6,8 @@ interface SettingsFile {
   code: 'USAGE' | 'CONFIG_INVALID';
   bytesMax: number;
   remedy: LocalizedText;
+  /** Replaces `remedy` for a file that has more than `bytesMax` bytes. */
+  tooLargeRemedy?: LocalizedText;
   mayBeEmpty?: boolean;
   /** Opens the input that the path `-` stands for. */
   openInput?: () => AsyncIterable<Buffer>;
@@ -18,15 +20,16 @@ interface SettingsFile {
  */
 export async function readSettingsText(
   path: string,
-  { code, bytesMax, remedy, mayBeEmpty = false, openInput }: SettingsFile,
+  { code, bytesMax, remedy, tooLargeRemedy = remedy, mayBeEmpty = false, openInput }: SettingsFile,
 ): Promise<string> {
   const reading =
     path === '-' && openInput !== undefined ? readInput(openInput(), bytesMax) : readBounded(path, bytesMax);
   const text = await reading.then(decodeYaml).catch((cause: unknown) => {
-    if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, remedy)]);
+    const advice = (cause as NodeJS.ErrnoException).code === 'EFBIG' ? tooLargeRemedy : remedy;
+    if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, advice)]);
     throw new EtcdOpsError(code, {
       message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
-      remedy,
+      remedy: advice,
       cause,
     });
   });
@@ -63,7 +66,7 @@ async function readInput(input: AsyncIterable<Buffer>, bytesMax: number): Promis
   let total = 0;
   for await (const chunk of input) {
     total += chunk.length;
-    if (total > bytesMax) throw new Error(`it has more than ${bytesMax} bytes`);
+    if (total > bytesMax) throw Object.assign(new Error(`it has more than ${bytesMax} bytes`), { code: 'EFBIG' });
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -1,3 +1,4 @@
+import { requireFewValues } from '@etcd-ops/bus';
 import cookie from '@fastify/cookie';
 import helmet from '@fastify/helmet';
 import type { SessionFacts } from '@etcd-ops/http-api';
@@ -51,6 +52,7 @@ export async function guard(app: FastifyInstance, access: Access): Promise<reado
   });
   // Accept only JSON bodies, because a form on another site can send plain text but not JSON.
   app.removeContentTypeParser('text/plain');
+  app.addHook('preValidation', async ({ body }) => requireFewValues(body));
   app.addHook('onRequest', async (request, reply) => {
     request.session = ANONYMOUS;
     // Keys and values must not stay in the browser's cache.
