@@ -307,7 +307,7 @@ export { TaskOutcome, type TaskContext } from './tasks/task-handler.ts';
 export { awaitJob, OUTAGE_MS_MAX } from './services/await-job.ts';
 export { refusalSchema, type Correction, type Refusal } from './messages/api/refusal.ts';
 export { statusOf } from './services/api-error.ts';
-export { parseRequestText, requestCommand , requireFewValues } from './services/request-text.ts';
+export { parseRequestText, requestCommand, requireFewValues } from './services/request-text.ts';
 export { askFleetStatus } from './services/ask-status.ts';
 export { refuseUnanswered } from './services/refuse-unanswered.ts';
 export { callApi, isNotServed } from './services/call-api.ts';

@@ -67,7 +67,11 @@ const CHECK_MS_MAX = 30 * 60_000;
  * @throws EtcdOpsError BINARY_MISSING if an etcd binary or a check command is configured, but no etcd can be run. If the check were
  * silently skipped, it would appear to have passed.
  */
-async function createBootTest({ proofEtcd, proofCommand }: RestorerSettings, { endpoints }: ClusterSpec, opened: DisposableStack): Promise<Rehearsal | undefined> {
+async function createBootTest(
+  { proofEtcd, proofCommand }: RestorerSettings,
+  { endpoints }: ClusterSpec,
+  opened: DisposableStack,
+): Promise<Rehearsal | undefined> {
   const etcds = proofEtcd === 'none' ? [] : await findEtcds(proofEtcd, { endpoints, opened });
   const check = proofCommand === undefined ? undefined : { command: proofCommand, timeoutMs: CHECK_MS_MAX };
   if (etcds.length > 0) return rehearseRecovery({ etcds, isOpen: false, check });

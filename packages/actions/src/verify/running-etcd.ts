@@ -48,7 +48,9 @@ function isOfHost(folder: string, proc: string): boolean {
   try {
     // The owner of the directory says nothing, because any process can make it root (PR_SET_DUMPABLE in proc_pid(5)).
     const uids = /^Uid:\s+(.+)$/m.exec(readFileSync(`${folder}/status`, 'latin1'))![1]!.split(/\s+/);
-    return uids.map(Number).every(isTrusted) && readlinkSync(`${folder}/ns/net`) === readlinkSync(`${proc}/self/ns/net`);
+    return (
+      uids.map(Number).every(isTrusted) && readlinkSync(`${folder}/ns/net`) === readlinkSync(`${proc}/self/ns/net`)
+    );
   } catch {
     // The process has exited, or this user may not inspect it.
     return false;
@@ -66,7 +68,9 @@ async function findBackedUpContainers(endpoints: readonly string[], { listContai
   };
   const wanted = new Set(endpoints.map(addressOf));
   return (await listContainers())
-    .filter(({ address, client }) => address !== 'guessed' && client?.endpoints.some((one) => wanted.has(addressOf(one))))
+    .filter(
+      ({ address, client }) => address !== 'guessed' && client?.endpoints.some((one) => wanted.has(addressOf(one))),
+    )
     .map((container) => container.process);
 }
 

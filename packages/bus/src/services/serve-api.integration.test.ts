@@ -133,6 +133,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const { codeOf, bus } = await setUp(context);
     expect(await codeOf({ do: 'answer', revison: 5 })).toMatch(/^USAGE: The request is not valid: .*revison/);
     expect(await codeOf({})).toMatch(/^USAGE: The request is not valid: do /);
+    expect(await codeOf({ do: new Array(20_000).fill(0) })).toMatch(/^USAGE: The request has more than 20000 values/);
     const told = await bus.nc.request('etcdops.restore', '{"do":"answer","d":1}', { timeout: 60_000 });
     expect(told.json()).toMatchObject({
       error: {

@@ -17,7 +17,8 @@ import {
   editCluster,
   hasLabels,
   labelsOf,
-  parseClusters, readFleetText,
+  parseClusters,
+  readFleetText,
   readSpecs,
   removeCluster,
   readFleetSpec,
@@ -26,7 +27,6 @@ import {
 import type { ClusterCommandOptions } from './cluster-flags.ts';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
-
 
 /**
  * Changes or lists the backed-up clusters.
@@ -87,9 +87,9 @@ function userWithoutPassword({ etcdUsername, etcdPasswordFile }: ClusterCommandO
 
 async function readClusters(path: string, preset?: PresetName): Promise<ClusterSpec[]> {
   const text = await readFleetText(path, {
-      en: 'Use --file with a file that describes one cluster, or several clusters in the format that `up` uses. To read standard input, use `--file -`.',
-      zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
-    });
+    en: 'Use --file with a file that describes one cluster, or several clusters in the format that `up` uses. To read standard input, use `--file -`.',
+    zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
+  });
   if (path === '-') return parseClusters(text, { name: 'standard input', directory: '.', preset });
   return parseClusters(text, { name: basename(path), directory: dirname(resolve(path)), preset });
 }

@@ -13,7 +13,12 @@ export type BootOptions = IdentityOptions & Pick<VerifyOptions, 'clusterName' | 
  * standard error, which leaves standard output to the report.
  * @throws EtcdOpsError BINARY_MISSING
  */
-export async function openRehearsal(options: BootOptions, store: ObjectStore, line: ProgressLine, opened: DisposableStack): Promise<Rehearsal> {
+export async function openRehearsal(
+  options: BootOptions,
+  store: ObjectStore,
+  line: ProgressLine,
+  opened: DisposableStack,
+): Promise<Rehearsal> {
   const stored = await readStoredSpec(store, options.clusterName);
   const etcds = await findEtcds(options.etcdBinary, { endpoints: stored?.spec?.endpoints ?? [], opened });
   if (etcds.length === 0) {

@@ -293,11 +293,16 @@ test.each(['[', '{a: ', '- ', '? '])('100,000 levels of "%s" are refused at the 
 });
 
 describe('a file that is too large to check', () => {
-  const times = (count: number, line: (index: number) => string): string => Array.from({ length: count }, (_, index) => line(index)).join('');
+  const times = (count: number, line: (index: number) => string): string =>
+    Array.from({ length: count }, (_, index) => line(index)).join('');
   const labels = (count: number): string => `labels: { ${times(count, (index) => `l${index}: a, `)} }`;
 
   test.each([
-    ['too many clusters', `clusters:\n${'- {}\n'.repeat(10_005)}`, /line 10003: a list or map has more than 10000 entries/],
+    [
+      'too many clusters',
+      `clusters:\n${'- {}\n'.repeat(10_005)}`,
+      /line 10003: a list or map has more than 10000 entries/,
+    ],
     ['too many lines', '\n'.repeat(400_001), /too large/],
     ['too many documents', '---\n'.repeat(100_000), /too large/],
     ['a long quoted text', `a: "${'\\t'.repeat(500_000)}"`, /too large/],
@@ -307,7 +312,10 @@ describe('a file that is too large to check', () => {
     expect(problems(text)).toEqual([expect.stringMatching(message)]);
   });
 
-  test.each([`clusters:\n${'- { name: a }\n'.repeat(300)}`, ']\n'.repeat(300)])('lists only its first mistakes', (text) => {
-    expect(problems(text)).toHaveLength(100);
-  });
+  test.each([`clusters:\n${'- { name: a }\n'.repeat(300)}`, ']\n'.repeat(300)])(
+    'lists only its first mistakes',
+    (text) => {
+      expect(problems(text)).toHaveLength(100);
+    },
+  );
 });

@@ -59,7 +59,10 @@ export async function readFleetFile(
   options: { mayBeEmpty?: boolean; preset?: PresetName | undefined; refusesPlaceholder?: boolean } = {},
 ): Promise<Fleet> {
   const { mayBeEmpty = false, preset, refusesPlaceholder = false } = options;
-  const text = await readFleetText(path, { en: 'Specify the file that lists the clusters with --config.', zh: '请用 --config 指定集群配置文件。' });
+  const text = await readFleetText(path, {
+    en: 'Specify the file that lists the clusters with --config.',
+    zh: '请用 --config 指定集群配置文件。',
+  });
   const name = basename(path);
   // The line of the first placeholder, counted from 1, or 0 if there is none.
   const line = refusesPlaceholder ? text.split('\n').findIndex((one) => /^[^#]*CHANGE-ME/.test(one)) + 1 : 0;
@@ -107,7 +110,14 @@ function openReader(text: string, origin: FileOrigin): FleetReader {
       faults.map(({ line, code, problem }) =>
         code === 'MULTIPLE_DOCS'
           ? { line, ...SECOND_DOCUMENT }
-          : { line, problem, remedy: code === 'TOO_LARGE' ? TOO_LARGE_REMEDY : { en: 'Correct the YAML in that line.', zh: '请更正该处的 YAML。' } },
+          : {
+              line,
+              problem,
+              remedy:
+                code === 'TOO_LARGE'
+                  ? TOO_LARGE_REMEDY
+                  : { en: 'Correct the YAML in that line.', zh: '请更正该处的 YAML。' },
+            },
       ),
     );
   }

@@ -40,7 +40,9 @@ export function readYaml(source: string, options: ParseOptions & DocumentOptions
   const exceeded = tooLong ?? findExceededLimit(text);
   if (exceeded !== undefined) return { document: parseDocument(''), lines, faults: [exceeded] };
   // The argument `true` makes the composer yield a document even for an empty text.
-  const documents = withoutStackTraces(() => [...new Composer(options).compose(new Parser(lines.addNewLine).parse(text), true, text.length)]);
+  const documents = withoutStackTraces(() => [
+    ...new Composer(options).compose(new Parser(lines.addNewLine).parse(text), true, text.length),
+  ]);
   const [document = documents[0]!, second] = documents.filter((one) => !isEmpty(one));
   if (second !== undefined && options.logLevel !== 'silent') {
     const [start, end] = second.range;

@@ -61,14 +61,23 @@ export function findExceededLimit(text: string): ExceededLimit | undefined {
     Array.from(parser.next(token));
     const open = parser.stack.at(-1);
     if (parser.stack.length > DEPTH_MAX) {
-      return exceeded({ en: `it is nested more than ${DEPTH_MAX} levels deep`, zh: `嵌套超过 ${DEPTH_MAX} 层` }, 'TOO_DEEP');
+      return exceeded(
+        { en: `it is nested more than ${DEPTH_MAX} levels deep`, zh: `嵌套超过 ${DEPTH_MAX} 层` },
+        'TOO_DEEP',
+      );
     }
     // The last item may hold only a comma or a comment.
     if (CST.isCollection(open) && open.items.length > ENTRIES_MAX + 1) {
-      return exceeded({ en: `a list or map has more than ${ENTRIES_MAX} entries`, zh: `列表或映射超过 ${ENTRIES_MAX} 项` });
+      return exceeded({
+        en: `a list or map has more than ${ENTRIES_MAX} entries`,
+        zh: `列表或映射超过 ${ENTRIES_MAX} 项`,
+      });
     }
     if (aliases > ALIASES_MAX) {
-      return exceeded({ en: `it has more than ${ALIASES_MAX} aliases and anchors`, zh: `别名和锚点超过 ${ALIASES_MAX} 个` });
+      return exceeded({
+        en: `it has more than ${ALIASES_MAX} aliases and anchors`,
+        zh: `别名和锚点超过 ${ALIASES_MAX} 个`,
+      });
     }
     if (bytes > MEMORY_BYTES_MAX) return exceeded(TOO_LARGE);
   }
@@ -79,7 +88,9 @@ function memoryFor(token: string, type: CST.TokenType | null): number {
   const known = type === null ? undefined : TOKEN_BYTES[type];
   if (known !== undefined) return known;
   const quoted =
-    type === 'double-quoted-scalar' ? token.length * QUOTED_CHARACTER_BYTES + occurrences(token, '\\') * ESCAPE_BYTES : 0;
+    type === 'double-quoted-scalar'
+      ? token.length * QUOTED_CHARACTER_BYTES + occurrences(token, '\\') * ESCAPE_BYTES
+      : 0;
   return OTHER_TOKEN_BYTES + quoted + occurrences(token, '\n') * LINE_BYTES;
 }
 

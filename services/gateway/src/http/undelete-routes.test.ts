@@ -44,6 +44,11 @@ test('names the memory limit that the restorer needs for a plan', async () => {
   expect(problem.remedy).toMatch(/SERVICE_MEMORY=1024m.* into 3 or more parts/);
 });
 
+test('a request with too many values is refused before it is validated', async () => {
+  const problem = await ask({}, '/plan', { ...SELECT, select: { keys: new Array(400_000).fill(0) } });
+  expect(problem).toMatchObject({ status: 400, title: 'The request has more than 20000 values' });
+});
+
 test('tells to try again while plans of others take the memory', async () => {
   const plan = async (): Promise<never> => {
     throw new EtcdOpsError('PLANS_BUSY', { message: 'others' });

@@ -1,7 +1,28 @@
 import { TAGGED_PIN_MS } from '@etcd-ops/actions/backup';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { apiEndpoint, clusterSpecSchema, fleetAnswerSchema, fleetRequestSchema, liveRequestSchema, NodeWatch, pinAnswerSchema, pinRequestSchema, settingsAnswerSchema, settingsRequestSchema, viewAnswerSchema, viewRequestSchema, withWait, type ApiEndpoint, type ClusterSpec, type FleetAnswer, type FleetRequest, type LiveRequest, type SettingsAnswer, type ViewRequest } from '@etcd-ops/bus';
+import {
+  apiEndpoint,
+  clusterSpecSchema,
+  fleetAnswerSchema,
+  fleetRequestSchema,
+  liveRequestSchema,
+  NodeWatch,
+  pinAnswerSchema,
+  pinRequestSchema,
+  settingsAnswerSchema,
+  settingsRequestSchema,
+  viewAnswerSchema,
+  viewRequestSchema,
+  withWait,
+  type ApiEndpoint,
+  type ClusterSpec,
+  type FleetAnswer,
+  type FleetRequest,
+  type LiveRequest,
+  type SettingsAnswer,
+  type ViewRequest,
+} from '@etcd-ops/bus';
 import { listingCacheOf, readRetentionRecords, repeatEvery, responseTimeout } from '@etcd-ops/core';
 import { isSameRetention, type IdentityLoader, type ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
@@ -154,7 +175,8 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
     request: withWait(viewRequestSchema),
     timeoutOf: pageTimeoutMs,
     answer: viewAnswerSchema,
-    handler: async ({ wait, ...request }: ViewRequest & Waiting) => await sessions.begin('view', () => partsOf(request), { wait }),
+    handler: async ({ wait, ...request }: ViewRequest & Waiting) =>
+      await sessions.begin('view', () => partsOf(request), { wait }),
   };
   async function* partsOf(request: ViewRequest): AsyncGenerator<ReadPart, void, undefined> {
     const view = await views.read(request);
@@ -179,7 +201,10 @@ export function createLiveApi(sessions: ReadSessions, clusters: LiveClusters): A
     timeoutOf: pageTimeoutMs,
     answer: viewAnswerSchema,
     handler: async ({ wait, ...request }) =>
-      await sessions.begin('view', ({ signal }) => partsOf(request, signal), { isChange: isChange(request.call), wait }),
+      await sessions.begin('view', ({ signal }) => partsOf(request, signal), {
+        isChange: isChange(request.call),
+        wait,
+      }),
   });
 }
 

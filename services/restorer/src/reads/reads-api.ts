@@ -1,5 +1,25 @@
 import { compareDeletions, listDeleted } from '@etcd-ops/actions/deleted';
-import { apiEndpoint, deletedAnswerSchema, deletedRequestSchema, diffAnswerSchema, diffRequestSchema, getAnswerSchema, getRequestSchema, historyAnswerSchema, historyRequestSchema, rollbackAnswerSchema, rollbackRequestSchema, undeleteAnswerSchema, undeleteRequestSchema, usageAnswerSchema, usageRequestSchema, viewAnswerSchema, withWait, type ApiEndpoint, type DeletedRequest } from '@etcd-ops/bus';
+import {
+  apiEndpoint,
+  deletedAnswerSchema,
+  deletedRequestSchema,
+  diffAnswerSchema,
+  diffRequestSchema,
+  getAnswerSchema,
+  getRequestSchema,
+  historyAnswerSchema,
+  historyRequestSchema,
+  rollbackAnswerSchema,
+  rollbackRequestSchema,
+  undeleteAnswerSchema,
+  undeleteRequestSchema,
+  usageAnswerSchema,
+  usageRequestSchema,
+  viewAnswerSchema,
+  withWait,
+  type ApiEndpoint,
+  type DeletedRequest,
+} from '@etcd-ops/bus';
 import { runAsPodJob } from '@etcd-ops/core';
 import { z } from 'zod';
 import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
@@ -122,7 +142,10 @@ interface ReadEndpoint<Request> {
   read: (request: Omit<Request, 'wait'>, context: ReadContext) => AsyncIterable<ReadPart>;
 }
 
-function readEndpoint<Request extends Waiting>(sessions: ReadSessions, { read, ...endpoint }: ReadEndpoint<Request>): ApiEndpoint {
+function readEndpoint<Request extends Waiting>(
+  sessions: ReadSessions,
+  { read, ...endpoint }: ReadEndpoint<Request>,
+): ApiEndpoint {
   return apiEndpoint<Request, unknown>({
     ...endpoint,
     timeoutOf: pageTimeoutMs,

@@ -68,6 +68,7 @@ test('a restorer writes only an approved plan, and reports all of its outcome', 
   const ask = async (body: string) =>
     (await fixture.bus.nc.request('etcdops.undelete', body, { timeout: 60_000 })).json<Record<string, string>>();
   const { command } = await ask(JSON.stringify({ cluster: CLUSTER, keys: ['/app/a'] }));
+  expect(command).toContain('"wait":true');
   expect(await ask(/^nats req .* etcdops\.undelete '(.*)'$/.exec(command!)![1]!)).not.toHaveProperty('note');
   expect(await values()).toBe('a=stored b=stored');
 });

@@ -28,23 +28,26 @@ test('with wait, the reply to a slow request is its result', async () => {
   expect(wordUnfinished(await requestPlan(sessions, 200_000, true))).toEqual(PLAN);
 });
 
-test.each([false, true])('an unfinished reply has no lists, and its command leads to the result (wait: %s)', async (wait) => {
-  await using sessions = new ReadSessions(OPTIONS);
-  const reply = withPrefixedCommands(wordUnfinished(await requestPlan(sessions, 400_000, wait, 280_000)));
-  const next = String(reply['next']);
-  const [id = '', number] = next.split('.').slice(-2);
-  const followed = sessions.page(id, Number(number), { wait: true });
-  await vi.advanceTimersByTimeAsync(120_000);
-  expect(await followed).toEqual(PLAN);
-  expect(reply).toEqual({
-    read: 'undelete',
-    unfinished: true,
-    note: expect.stringMatching(/still running.*do not send the request again/),
-    follow: `nats req --raw --timeout 5m ${next} '{"wait":true}'`,
-    progress: expect.anything(),
-    next,
-  });
-});
+test.each([false, true])(
+  'an unfinished reply has no lists, and its command leads to the result (wait: %s)',
+  async (wait) => {
+    await using sessions = new ReadSessions(OPTIONS);
+    const reply = withPrefixedCommands(wordUnfinished(await requestPlan(sessions, 400_000, wait, 280_000)));
+    const next = String(reply['next']);
+    const [id = '', number] = next.split('.').slice(-2);
+    const followed = sessions.page(id, Number(number), { wait: true });
+    await vi.advanceTimersByTimeAsync(120_000);
+    expect(await followed).toEqual(PLAN);
+    expect(reply).toEqual({
+      read: 'undelete',
+      unfinished: true,
+      note: expect.stringMatching(/still running.*do not send the request again/),
+      follow: `nats req --raw --timeout 5m ${next} '{"wait":true}'`,
+      progress: expect.anything(),
+      next,
+    });
+  },
+);
 
 test('every request that can report progress accepts wait, and then has the time for it', async () => {
   await using sessions = new ReadSessions(OPTIONS);
@@ -52,7 +55,10 @@ test('every request that can report progress accepts wait, and then has the time
   const others = [createDeletedApi, createUndeleteApi, createRollbackApi, createLiveApi, createViewsApi];
   for (const endpoint of [createReadsApi, ...others].flatMap((create) => create(sessions, unused))) {
     const issues = endpoint.request.safeParse({ wait: true }).error?.issues ?? [];
-    expect(issues.map(({ code }) => code), endpoint.name).not.toContain('unrecognized_keys');
+    expect(
+      issues.map(({ code }) => code),
+      endpoint.name,
+    ).not.toContain('unrecognized_keys');
     expect([endpoint.timeoutOf?.({}), endpoint.timeoutOf?.({ wait: true })]).toEqual([undefined, 290_000]);
   }
 });

@@ -16,6 +16,7 @@ type Reply = Record<string, unknown> & { error?: Refusal };
 const SECRET = 'hunter2';
 const ALL = { allMembers: true, wait: true };
 const NEW_FOLDER = { dataDir: expect.stringMatching(/root\/restore-\w+$/) as string, wait: true };
+const PAGED = ['get', 'history', 'diff', 'usage', 'deleted', 'undelete', 'rollback'];
 const SHORT = { cluster: undefined, short: true };
 
 /** The subject and the body of a mistake, and those of its correction. Objects get the right cluster, unless they name one. */
@@ -135,7 +136,8 @@ describe('replies to a person', skipFor(missingServers()), () => {
     const refused = await ask(endpoint, body);
     expect(JSON.stringify(refused)).not.toMatch(new RegExp(`${SECRET}|MESSAGES|micro info`));
     const { subject, request, command = '' } = refused.error?.correction ?? {};
-    expect([subject, request], JSON.stringify(refused)).toEqual([`etcdops.${meant}`, { cluster: 'test', ...fields }]);
+    const expected = { cluster: 'test', ...fields, ...(PAGED.includes(meant) && { wait: true }) };
+    expect([subject, request], JSON.stringify(refused)).toEqual([`etcdops.${meant}`, expected]);
     expect(JSON.parse(command.split("'")[1]!)).toEqual(request);
     expect(command).not.toContain('{{');
     const reply = await paste(command);

@@ -52,7 +52,10 @@ async function findObstacle(
   // A read-only request is tested by running it.
   if (READ_ONLY_ENDPOINTS.has(name)) {
     // Nothing would receive the reply of a trial that waits.
-    await endpoint.handler({ ...(request as object), wait: false }, { signal, subject: name, body: fields, isPlain: true });
+    await endpoint.handler(
+      { ...(request as object), wait: false },
+      { signal, subject: name, body: fields, isPlain: true },
+    );
   }
   return undefined;
 }

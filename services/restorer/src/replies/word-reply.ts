@@ -39,7 +39,12 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const lacksCredentials = asked.failure?.facts?.['noWriter'] !== undefined;
   const composeAdvice = lacksCredentials ? adviseComposeUndo(asked.endpoint.name, asked.text)?.en : undefined;
   const error = refusal && { ...refusal, message, remedy: composeAdvice ?? remedy, ...corrected };
-  const reply = { ...wordUnfinished(answer), ...warningsOfMoment(answer), ...(error && { error }), earlier: earlierRestore };
+  const reply = {
+    ...wordUnfinished(answer),
+    ...warningsOfMoment(answer),
+    ...(error && { error }),
+    earlier: earlierRestore,
+  };
   // Use the zone in which the user typed a time, or else the zone that was recorded with the job.
   const zone = typedZoneOf(requestFields) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
