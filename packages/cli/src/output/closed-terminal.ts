@@ -1,5 +1,4 @@
 import type { EventEmitter } from 'node:events';
-import { ignoreHangUp } from '@etcd-ops/core';
 
 /** The error codes of a write whose reader has exited, as with a pipe that was closed early (`| head`) or a closed terminal. */
 const GONE_CODES: ReadonlySet<unknown> = new Set(['EPIPE', 'EIO', 'ENXIO', 'ECONNRESET', 'ERR_STREAM_DESTROYED']);
@@ -18,7 +17,8 @@ interface Program extends EventEmitter {
 /**
  * Keeps the program running when its output is closed. Write errors of a closed pipe or terminal are ignored, and do not affect the exit
  * code. If the program has a terminal, the first SIGHUP stops it like SIGTERM. Under nohup or a supervisor, this function makes the program
- * and its children ignore SIGHUP. nohup alone cannot achieve that, because Node resets the handling of SIGHUP at startup.
+ * ignore SIGHUP. nohup alone cannot achieve that, because Node resets the handling of SIGHUP at startup. Children follow the same rule
+ * (`ignoresHangUp` in core).
  */
 export function surviveClosedTerminal(program: Program): void {
   for (const output of [program.stdout, program.stderr]) {
@@ -27,7 +27,6 @@ export function surviveClosedTerminal(program: Program): void {
     });
   }
   const hasTerminal = program.stdout.isTTY === true || program.stderr.isTTY === true;
-  if (!hasTerminal) ignoreHangUp();
   let hungUp = false;
   program.on('SIGHUP', () => {
     if (hungUp || !hasTerminal) return;

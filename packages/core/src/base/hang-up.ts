@@ -10,15 +10,9 @@ import { isExecutable } from './is-executable.ts';
 /** The search path of a child without PATH, as in execvp(3). */
 const DEFAULT_PATH = '/usr/bin:/bin';
 
-let isIgnored = false;
-
-/** Records that this process keeps running after SIGHUP, so that its children must, too. */
-export function ignoreHangUp(): void {
-  isIgnored = true;
-}
-
+/** Returns whether this process keeps running after SIGHUP. The command line handles the signal, and stops only if it has a terminal. */
 export function ignoresHangUp(): boolean {
-  return isIgnored;
+  return process.listenerCount('SIGHUP') > 0 && !process.stdout.isTTY && !process.stderr.isTTY;
 }
 
 /**
@@ -33,6 +27,6 @@ export function likeNohup(
 ): [program: string, args: string[]] {
   const folders = program.includes('/') ? [''] : (env['PATH'] ?? DEFAULT_PATH).split(delimiter);
   // A program that cannot be run is spawned directly, so that the caller gets ENOENT or EACCES instead of the shell's exit code.
-  if (!isIgnored || !folders.some((folder) => isExecutable(join(folder, program)))) return [program, [...args]];
+  if (!ignoresHangUp() || !folders.some((folder) => isExecutable(join(folder, program)))) return [program, [...args]];
   return ['/bin/sh', ['-c', 'trap "" HUP; exec "$@"', 'sh', program, ...args]];
 }
