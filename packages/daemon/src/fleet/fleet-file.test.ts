@@ -306,7 +306,11 @@ describe('a file that is too large to check', () => {
     ['too many lines', '\n'.repeat(400_001), /too large/],
     ['too many documents', '---\n'.repeat(100_000), /too large/],
     ['a long quoted text', `a: "${'\\t'.repeat(500_000)}"`, /too large/],
-    ['a large cluster', `clusters:\n- {}\n- { ${labels(9_999)} }`, /line 3: .* more than 10000 values/],
+    [
+      'a large cluster',
+      `clusters:\n- {}\n- { endpoints: [${'a,'.repeat(9_999)}] }`,
+      /line 3: .* more than 10000 values/,
+    ],
     ['large defaults', `defaults: { ${labels(700)} }\nclusters:\n${'- {}\n'.repeat(1_000)}`, /more than 600000 values/],
   ])('is refused with one message: %s', (_, text, message) => {
     expect(problems(text)).toEqual([expect.stringMatching(message)]);
