@@ -40,3 +40,4 @@ export { type AlarmKind, type EtcdAlarm, type MemberInfo, type ResponseHeader } 
 export { countKeysAtRevision, firstKeysAtRevision, readKeysAtRevisions } from './keys-at-revision.ts';
 export { compareHistory, type HistoryOutcome } from './compare-history.ts';
 export { readPassword } from './grpc/login.ts';
+export { askInTurn } from './ask-in-turn.ts';

@@ -29,7 +29,9 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
   };
   const options: IOptions = {
     grpcOptions,
-    hosts: addresses.map(({ secure, target }) => `${secure ? 'https' : 'http'}://${target}`),
+    hosts: addresses.map(({ secure, target, socketPath }) =>
+      socketPath === undefined ? `${secure ? 'https' : 'http'}://${target}` : `unix:${socketPath}`,
+    ),
   };
   const { ca, cert, key } = readTlsFiles(tls ?? {});
   // Set the credentials only if an address uses TLS. With credentials, the `etcd3` client uses TLS for every address, even for http://.

@@ -16,6 +16,8 @@
  *
  * `replace-member.ts` runs `recover member` over SSH, and starts the replaced member with `join-host.ts`.
  *
+ * `reach/tunnel-to-etcd.ts` connects `undelete` and `rollback` to the etcd of one host, without locking or changing that host.
+ *
  * Guarantees:
  * - A step begins only after the previous step is complete on all hosts, and each host has saved this progress in its *record*.
  * - A stopped service is *disabled*, so it stays stopped when its host reboots. The manifest of a static pod is moved to another directory
@@ -39,6 +41,8 @@ export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
 export { findLocalMember, type LocalMember } from './inspect/local-member.ts';
 export { parseAssignments } from './inspect/read-units.ts';
 export { describeHost, describeRebuild, planRebuild, rebuildWarnings, type RebuildPlan } from './plan-rebuild.ts';
+export { combineFailures } from './member-host.ts';
 export { createConnector } from './reach/connect-host.ts';
 export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';
-export { hostOfUrl } from './reach/destinations.ts';
+export { hostOfUrl, parseNamedHost } from './reach/destinations.ts';
+export { tunnelToEtcd } from './reach/tunnel-to-etcd.ts';

@@ -56,7 +56,7 @@ export { undeleteCommand } from './undelete-command.ts';
 // These exports connect the action to the backups and to the cluster.
 export { backupsInStore, followRepository } from './backups-in-store.ts';
 export { TargetCluster } from './target-cluster.ts';
-export type { UndeleteBackups } from './undelete-backups.ts';
+export { clusterIdsOf, type UndeleteBackups } from './undelete-backups.ts';
 
 // These exports read the selected keys without a cluster: to print manifests, and for a console that has no access to the backups.
 export { readManifests } from './read-manifests.ts';

@@ -85,6 +85,11 @@ function describeRepository(options: Options): LocalizedText {
 
 function describeEtcd(options: Options, uses: Uses): LocalizedText {
   const { endpoints, clusterName, nats, stateDir } = options;
+  // The command chooses a host later, and prints it then.
+  if (options['sshUse'] === 'always' || (options['sshUse'] !== undefined && endpoints === undefined)) {
+    const hosts = (options['ssh'] as string[]).join(', ');
+    return { en: `the etcd cluster on ${hosts}`, zh: `${hosts} 上的 etcd 集群` };
+  }
   // The command does not connect to the given endpoints, so the cluster is described by its fleet or by its backups.
   if (endpoints === undefined || uses.fleet === 'runs-command') {
     const name = typeof clusterName === 'string' ? ` ${clusterName}` : '';

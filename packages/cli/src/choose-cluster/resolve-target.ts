@@ -45,6 +45,7 @@ import { flagsOutOfScope } from '../options/flag-scopes.ts';
 import { openIdleNotes } from './idle-notes.ts';
 import { askFleet, type Host } from './list-known.ts';
 import { requireServiceSettings } from './require-settings.ts';
+import { chooseSshUse } from './ssh-use.ts';
 import { hasStoreKeys, offerStoreVariables } from '../store/store-env.ts';
 import { systemPath } from '../settings/service-folders.ts';
 
@@ -91,6 +92,7 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   if (uses.etcd !== undefined) {
     options = await withEtcdctlEnvironment({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
+  if (uses.tunnelsToEtcd === true) options = { ...options, sshUse: chooseSshUse(call, options, idleFlags) };
   // The etcd user in the saved backup settings is never used to write keys. Writing is allowed with a user that the operator chose through
   // --user or etcdctl's environment variables.
   const isUserChosenByOperator =
@@ -149,6 +151,7 @@ async function withWorkingEndpoints(
 ): Promise<Options> {
   const isPlainClient = uses.fleet === undefined && (uses.etcd === 'alone' || uses.writesAsUser === true);
   // The endpoints are compared by identity, so this applies only if they were taken from the known cluster.
+  if (options['sshUse'] === 'always') return options;
   if (!isPlainClient || known === undefined || options['endpoints'] !== known.etcd['endpoints']) return options;
   const { findWorkingEndpoints } = await import('./same-etcd.ts');
   return { ...options, endpoints: await findWorkingEndpoints(known, options, host) };
@@ -171,6 +174,7 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
   // The `recover` commands read the recorded etcd endpoints from the repository themselves.
   const isUnset = needsEndpoints(search) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
   if (!isUnset || !isSet('bucket') || isLeftToFleet(search) || options['allowOtherCluster'] === true) return options;
+  if (options['sshUse'] === 'always') return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
   if (await isDefaultPortServed(systemPath('/proc/net', host.environment))) {
     // An etcd on a workstation is either a tunnel to the cluster, or has nothing to do with it.
@@ -180,7 +184,7 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, name));
   // `reachOfRecord` returns the options that connect to the recorded etcd, or undefined if that is not safe.
   const reach = recorded && reachOfRecord(recorded, options);
-  if (recorded !== undefined && reach === undefined) {
+  if (recorded !== undefined && reach === undefined && options['sshUse'] === undefined) {
     const flag = shellLine(['--endpoints', recorded.endpoints.join(',')]);
     host.tell({
       en: `The etcd addresses recorded in the backups cannot be verified, so no credentials are sent to them. If the addresses are correct, add ${flag}`,

@@ -43,6 +43,8 @@ function withRemedyOf(credentialsError: EtcdOpsError, { code, message, facts, ca
 function isFromOwnConnection({ facts: { endpoint } }: EtcdOpsError, call: FailedCall): boolean {
   const { etcd, fleet, isDaemon } = usesOfCall(call);
   const { endpoints } = call.target;
+  // A command with SSH hosts has tested its access to etcd before it began.
+  if (call.target['sshUse'] !== undefined) return false;
   if (endpoint === undefined || etcd === undefined || isDaemon === true) return false;
   // Without endpoints, an `if-named` command has not connected to etcd. A command with a fleet has connected to the fleet's endpoints.
   if (endpoints === undefined && (etcd === 'if-named' || fleet !== undefined)) return etcd !== 'if-named';

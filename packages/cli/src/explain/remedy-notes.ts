@@ -12,10 +12,21 @@ const LOST_BACKUPS_CODES =
 /** The codes of the errors that the saved settings might have prevented. */
 const MISSING_SETTINGS_CODES = /^(?:STORE_|NO_BACKUP|IDENTITY_MISSING|CONFIG_INVALID|ETCD_(?:TLS|UNREACHABLE))/;
 
-/** Appends two notes to an error's remedy where they may help: that an off-site copy exists, and that the default file was not used. */
+/** Appends notes to an error's remedy where they may help: that an off-site copy or --ssh exists, and that the default file was not used. */
 export function addRemedyNotes(error: EtcdOpsError, call: FailedCall): EtcdOpsError {
   const unusedFileNote = MISSING_SETTINGS_CODES.test(error.code) ? call.failureNote : undefined;
-  return withNote(withNote(error, suggestOffsiteCopy(error, call)), unusedFileNote);
+  return withNote(withNote(error, suggestOffsiteCopy(error, call) ?? suggestSsh(error, call)), unusedFileNote);
+}
+
+function suggestSsh({ code }: EtcdOpsError, call: FailedCall): LocalizedText | undefined {
+  const { areEndpointsBorrowed, isOfWorkstation, sshUse } = call.target;
+  const mayHelp = (areEndpointsBorrowed === true || isOfWorkstation === true) && sshUse === undefined;
+  const isNotReached = /^ETCD_(?:TLS|UNREACHABLE|TIMEOUT)/.test(code);
+  if (!mayHelp || !isNotReached || usesOfCall(call).tunnelsToEtcd !== true) return undefined;
+  return {
+    en: 'To connect from this machine through an etcd host, pass --ssh user@host and no --endpoints.',
+    zh: '若要从本机经由 etcd 主机连接，请给出 --ssh user@host，且不要给出 --endpoints。',
+  };
 }
 
 function suggestOffsiteCopy({ code, facts }: EtcdOpsError, call: FailedCall): LocalizedText | undefined {

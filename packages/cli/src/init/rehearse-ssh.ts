@@ -17,8 +17,8 @@ const QUESTION = {
   zh: '若要演练恢复（不做任何改动），请给出一台 etcd 主机的 SSH 登录（user@host；留空则跳过）：',
 };
 const COMMENT = {
-  en: ' The etcd hosts that `recover` logs in to. To test them, run `etcd-ops check --recovery`.',
-  zh: ' `recover` 所操作的主机；可用 `etcd-ops check --recovery` 测试。',
+  en: ' The etcd hosts that `recover`, `undelete` and `rollback` log in to. To test them, run `etcd-ops check --recovery`.',
+  zh: ' `recover`、`undelete` 和 `rollback` 所登录的主机；可用 `etcd-ops check --recovery` 测试。',
 };
 
 /**

@@ -94,6 +94,8 @@ export interface Uses {
    * that the file describes.
    */
   logsInOnHosts?: boolean;
+  /** The command can reach etcd through the hosts of --ssh. The option `sshUse` tells it when to do so (`choose-cluster/ssh-use.ts`). */
+  tunnelsToEtcd?: boolean;
   /** The command decrypts Kubernetes objects with the keys of this host's API server, unless a flag names other keys. */
   findsApiServerKeys?: boolean;
   /** The command needs the notification receivers that `init` saved. */

@@ -57,13 +57,14 @@ export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefi
   if (given['nats'] !== undefined) {
     return ['--cluster-name', String(given['clusterName']), ...connectionFlags('fleet', given)];
   }
-  const { encryptionConfig, writeUsername, writePasswordFile } = liveWriteFlags;
+  const { encryptionConfig, writeUsername, writePasswordFile, ssh, sudoPasswordFile } = liveWriteFlags;
   // If one etcd user both reads and writes, as with --user, leave out the --write-* flags. They would name a temporary password file.
   const writer = given['etcdUsername'] === given['writeUsername'] ? {} : { writeUsername, writePasswordFile };
   return flagWords(withoutSaved(given, call), {
     config: ANY_VALUE,
     ...GROUPS.backups,
-    ...ETCD,
+    // With --endpoints, the suggested command would not use SSH.
+    ...(given['isOverSsh'] === true ? { ssh, sudoPasswordFile } : ETCD),
     encryptionConfig,
     ...writer,
     kubeconfig: ANY_VALUE,

@@ -25,4 +25,6 @@ export const WRITE_BACK = {
   registryPrefix: ANY_VALUE,
   ...natsOpsFlags,
   ...clientFlags,
+  ssh: ANY_VALUE,
+  sudoPasswordFile: ANY_VALUE,
 };

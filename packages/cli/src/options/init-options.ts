@@ -77,8 +77,8 @@ export const initFlags = {
   ssh: {
     ...sshFlags.ssh,
     lineOnly: true,
-    en: 'SSH login of one etcd host; runs a recovery drill that changes nothing, and saves all hosts for `recover`',
-    zh: '一台 etcd 主机：演练恢复（不做任何改动），并保存全部主机供 `recover` 使用',
+    en: 'SSH login of one etcd host; runs a recovery drill that changes nothing, and saves all hosts for `recover`, `undelete` and `rollback`',
+    zh: '一台 etcd 主机：演练恢复（不做任何改动），并保存全部主机供 `recover`、`undelete` 和 `rollback` 使用',
   },
   overwrite: boolean({
     notInFile: true,

@@ -5,6 +5,7 @@ import { progressFlags, yesFlags } from './general-flags.ts';
 import { cacheFlags, fileSourceFlags, keysFlags, readMomentFlags } from './keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from './kubernetes-options.ts';
 import { remoteReadFlags } from './nats-options.ts';
+import { sshFlags } from './ssh-options.ts';
 import { writerFlags } from './writer-options.ts';
 
 const {
@@ -64,6 +65,18 @@ export const liveWriteFlags = {
   ...cacheFlags,
   ...backupReadFlags,
   ...readerFlags,
+  ssh: {
+    ...sshFlags.ssh,
+    section: 'etcd' as const,
+    en: "reach etcd through the first of these etcd hosts that works, with ssh, sudo and the host's certificates. By default, the hosts that `init` saved are used if this machine cannot reach etcd",
+    zh: '通过这些 etcd 主机中第一台可用的主机访问 etcd，使用 ssh、sudo 和该主机上的证书。默认在本机无法访问 etcd 时使用 `init` 保存的主机',
+  },
+  sudoPasswordFile: {
+    ...sshFlags.sudoPasswordFile,
+    section: 'etcd' as const,
+    en: 'file with the password that sudo needs on the SSH hosts',
+    zh: '保存 SSH 主机上 sudo 密码的文件',
+  },
   ...writerFlags,
   ...progressFlags,
   ...yesFlags,

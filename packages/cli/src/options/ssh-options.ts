@@ -14,4 +14,7 @@ export const sshFlags = {
   }),
 };
 
+/** When a command reaches etcd through the SSH hosts: `always`, or as a `fallback` if this machine cannot reach etcd itself. */
+export type SshUse = 'always' | 'fallback';
+
 export type SshOptions = OptionsOf<typeof sshFlags>;

@@ -9,11 +9,10 @@ import {
   type RollbackRequest,
   type RollbackResult,
 } from '@etcd-ops/actions/rollback';
-import { namesMoment, TargetCluster, type UndeleteProgress } from '@etcd-ops/actions/undelete';
+import { namesMoment, type UndeleteProgress } from '@etcd-ops/actions/undelete';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { refusePastTarget } from '../at/past-target.ts';
-import { writerAccess } from '../daemon/writer-access.ts';
 import { namesFile } from '../moments/database-file.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
 import { historyOfFlags } from '../moments/read-context.ts';
@@ -28,6 +27,7 @@ import { writeStderr } from '../output/say.ts';
 import { canAsk, confirm } from '../output/confirm.ts';
 import { askOtherCluster, requireWriter } from '../undelete/permissions.ts';
 import { openRestorers, planAndApply, sayProgress } from '../undelete/plan-and-apply.ts';
+import { reachEtcd } from '../undelete/reach-etcd.ts';
 import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from '../undelete/registry-choice.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
 import { rollbackRequestOf } from './rollback-options.ts';
@@ -68,14 +68,15 @@ async function rollBack(
   const request = rollbackRequestOf(await withNewestRevisionOfFile(options, signal), keys);
   checkKubeconfigFlags(options);
   const run = { options, request, opened, signal };
-  const { context, target } = await openContext(run);
-  await planAndApply(options, {
+  const { context, target, isOverSsh } = await openContext(run);
+  const reached = { ...options, isOverSsh };
+  await planAndApply(reached, {
     prepare: (dialog, permissions) => prepareRollback({ ...request, ...permissions }, context, dialog),
     checkRegistry,
     renderPlan: renderRollbackPlan,
     hasWork: ({ changes, continues }) => changes.length > 0 || continues !== undefined,
     confirm: (result) => askToWrite(result, target, run),
-    apply: (plan) => applyWithUndoCommand(plan, context, run),
+    apply: (plan) => applyWithUndoCommand(plan, context, { ...run, options: reached }),
     renderOutcome: renderRollbackOutcome,
     failure: rollbackFailure,
   });
@@ -134,7 +135,7 @@ async function openContext({
   options,
   opened,
   signal,
-}: RollbackRun): Promise<{ context: RollbackContext; target: string }> {
+}: RollbackRun): Promise<{ context: RollbackContext; target: string; isOverSsh?: boolean }> {
   const shared = { signal, onProgress: sayProgress, memory: opened.use(PLAN_MEMORY.begin()) };
   if (options.nats !== undefined) {
     return { context: { ...shared, restorers: await openRestorers(options, opened) }, target: options.clusterName };
@@ -143,9 +144,8 @@ async function openContext({
   const backups = backupsOfFlags(options, opened, signal);
   const api = await openApiServer(options, { opened, signal });
   if (api !== undefined) return { context: { ...shared, backups, api, encryption }, target: api.server };
-  const access = opened.use(await writerAccess(options)).value;
-  const cluster = opened.use(new TargetCluster(access, signal));
-  return { context: { ...shared, backups, cluster, encryption }, target: access.endpoints.join(', ') };
+  const { cluster, ...reached } = await reachEtcd(options, backups, { opened, signal });
+  return { context: { ...shared, backups, cluster, encryption }, ...reached };
 }
 
 /** Adds the command that undoes the rollback to its result. If the rollback fails halfway, the undo command is printed with the error. */

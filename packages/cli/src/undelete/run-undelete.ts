@@ -5,7 +5,6 @@ import {
   endUndeletedAlarms,
   prepareUndelete,
   readManifests,
-  TargetCluster,
   undeleteFailure,
   type UndeleteContext,
   type UndeleteRequest,
@@ -15,7 +14,6 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage, withCommandPrefix } from '@etcd-ops/texts';
 import { PLAN_MEMORY } from '@etcd-ops/undo/undelete';
 import { refusePastTarget } from '../at/past-target.ts';
-import { writerAccess } from '../daemon/writer-access.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
 import { checkKubeconfigFlags, openApiServer } from '../moments/open-api-server.ts';
 import { openApiServerKeys } from '../moments/open-decryption.ts';
@@ -27,6 +25,7 @@ import { confirm } from '../output/confirm.ts';
 import { emitManifests } from './emit-manifests.ts';
 import { askOtherCluster, requireWriter } from './permissions.ts';
 import { openRestorers, planAndApply, sayProgress } from './plan-and-apply.ts';
+import { reachEtcd } from './reach-etcd.ts';
 import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from './registry-choice.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
 import { undeleteRequestOf } from './undelete-options.ts';
@@ -66,8 +65,9 @@ async function undelete(
   if (options.nats === undefined) assertNoKubeTarget(request);
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run, checkRegistry);
-  const { context, target } = await openContext(run);
-  await planAndApply(options, {
+  const { context, target, isOverSsh } = await openContext(run);
+  const reached = { ...options, isOverSsh };
+  await planAndApply(reached, {
     prepare: (dialog, permissions) => prepareUndelete({ ...request, ...permissions }, context, dialog),
     checkRegistry,
     renderPlan: (result, style) => withCommandPrefix(renderPlan(result, style)),
@@ -86,7 +86,7 @@ async function openContext({
   options,
   opened,
   signal,
-}: UndeleteRun): Promise<{ context: UndeleteContext; target: string }> {
+}: UndeleteRun): Promise<{ context: UndeleteContext; target: string; isOverSsh?: boolean }> {
   const shared = { signal, onProgress: sayProgress, memory: opened.use(PLAN_MEMORY.begin()) };
   if (options.nats !== undefined) {
     const restorers = await openRestorers(options, opened);
@@ -96,9 +96,8 @@ async function openContext({
   const local = { ...shared, encryption, backups: backupsOfFlags(options, opened, signal) };
   const api = await openApiServer(options, { opened, signal });
   if (api !== undefined) return { context: { ...local, target: { kind: 'api-server', api } }, target: api.server };
-  const access = opened.use(await writerAccess(options)).value;
-  const cluster = opened.use(new TargetCluster(access, signal));
-  return { context: { ...local, target: { kind: 'etcd', cluster } }, target: access.endpoints.join(', ') };
+  const { cluster, ...reached } = await reachEtcd(options, local.backups, { opened, signal });
+  return { context: { ...local, target: { kind: 'etcd', cluster } }, ...reached };
 }
 
 async function askToWrite(

@@ -27,5 +27,11 @@ function writerUses(options: UndoOptions, idleWithApi: readonly string[]): Uses 
       idle: [{ sections: ['etcd', 'write'], options: ['accept', ...idleWithApi], because }],
     };
   }
-  return { etcd: 'of-backups', checksCluster: true, writesAsUser: true, writes: when(!options.plan, 'etcd') };
+  return {
+    etcd: 'of-backups',
+    checksCluster: true,
+    writesAsUser: true,
+    tunnelsToEtcd: true,
+    writes: when(!options.plan, 'etcd'),
+  };
 }

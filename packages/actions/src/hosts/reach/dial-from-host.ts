@@ -4,7 +4,8 @@ import { connect, type ConnectionOptions } from 'node:tls';
 import { responseTimeout, ResponseTimer } from '@etcd-ops/core';
 import { bodyOf } from '@etcd-ops/etcd-client';
 import type { PeerAnswer } from '@etcd-ops/health/members';
-import { endScript, firstOutput, startScript, type HostShell } from '../host-shell.ts';
+import { endScript, firstOutput, startScript, type HostShell, type StartedScript } from '../host-shell.ts';
+import type { ClientTls } from '../inspect/client-certificate.ts';
 import { hostOfUrl } from './destinations.ts';
 
 /** A URL that is opened through the shell of a remote host, for example to reach an etcd that listens only on loopback there. */
@@ -13,6 +14,8 @@ export interface Port {
   url: string;
   /** The TLS options. The private keys are read from the host, and are kept only in memory. */
   tls?: ConnectionOptions | undefined;
+  /** Replaces `tls`: the host itself makes the TLS connection with these files, so the private key stays there. */
+  tlsOnHost?: ClientTls;
 }
 
 /**
@@ -26,13 +29,20 @@ cat <&3 & from=$!
 cat <&4 >&3 & to=$!
 wait -n; [ $? != 2 ] || wait $to
 kill $from $to' "$host" "$port"`;
+/**
+ * This script relays a TLS connection to the host's own etcd, whose certificate is not verified (see `ownPort`). With these options,
+ * s_client prints only the received data, never takes input for a command, and exits when its input ends (openssl-s_client(1), 1.1.0 and
+ * newer). `-cert` reads only the first certificate of a file, so `-cert_chain` adds the intermediate ones.
+ */
+const TLS_RELAY = `set --
+[ -z "$cert" ] || set -- -cert "$cert" -cert_chain "$cert" -key "$key"
+exec openssl s_client -quiet -no_ign_eof -nocommands -alpn "$protocol" -connect "$address" "$@"`;
 const TIMEOUT_MS = 10_000;
 
 /** Opens a TCP connection from the host. Returns `refuses` if the port is closed, and `silent` for a timeout or any other failure. */
 async function dialPlain({ shell, url }: Port): Promise<Duplex | Exclude<PeerAnswer, 'listens'>> {
-  const port = URL.parse(url)?.port || (url.startsWith('https:') ? 443 : 80);
   // The relay needs no root permissions.
-  const relay = startScript({ ...shell, sudo: [] }, RELAY, { host: hostOfUrl(url), port });
+  const relay = startScript({ ...shell, sudo: [] }, RELAY, { host: hostOfUrl(url), port: portOf(url) });
   const timer = new ResponseTimer(() => endScript(relay), TIMEOUT_MS);
   try {
     await firstOutput(relay);
@@ -41,6 +51,14 @@ async function dialPlain({ shell, url }: Port): Promise<Duplex | Exclude<PeerAns
   } finally {
     timer.clear();
   }
+  return streamOf(relay);
+}
+
+function portOf(url: string): string {
+  return URL.parse(url)?.port || (url.startsWith('https:') ? '443' : '80');
+}
+
+function streamOf(relay: StartedScript): Duplex {
   const stream = Duplex.from({ readable: relay.stdout, writable: relay.child.stdin });
   return stream.on('error', () => undefined).once('close', () => endScript(relay));
 }
@@ -52,11 +70,18 @@ export async function probePort(port: Port): Promise<PeerAnswer> {
   return 'listens';
 }
 
-/** Opens a connection from the host, with TLS if the URL requires it. Returns undefined if nothing listens on the port. */
+/** Opens a connection from the host, with TLS if the URL requires it. Returns undefined, or a stream that ends, if the port is closed. */
 export async function dialPort(port: Port, protocol: 'h2' | 'http/1.1'): Promise<Duplex | undefined> {
+  const { shell, url, tlsOnHost } = port;
+  const isSecure = url.startsWith('https:');
+  if (isSecure && tlsOnHost !== undefined) {
+    const address = `${new URL(url).hostname}:${portOf(url)}`;
+    const { certFile: cert, keyFile: key } = tlsOnHost;
+    return streamOf(startScript(shell, TLS_RELAY, { address, protocol, cert, key }));
+  }
   const socket = await dialPlain(port);
   if (typeof socket === 'string') return undefined;
-  if (!port.url.startsWith('https:')) return socket;
+  if (!isSecure) return socket;
   const secure = connect({ ...port.tls, socket, host: hostOfUrl(port.url), ALPNProtocols: [protocol] });
   return secure.on('error', () => undefined).once('close', () => socket.destroy());
 }
