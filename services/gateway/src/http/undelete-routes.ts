@@ -113,7 +113,7 @@ async function planRequest(
     const { kubeTarget: _name, ...withoutTarget } = asked;
     const request: typeof asked = kubeTarget === undefined ? asked : withoutTarget;
     return {
-      ...summarizePlan(result, body, [...flags, ...kubeTargetFlags(request)]),
+      ...summarizePlan(result, body, [...flags, ...kubeTargetFlags(kubeTarget === undefined ? asked : {})]),
       // If the target is a Kubernetes API server, `revision` is undefined. Use the revision in the result instead.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),

@@ -170,7 +170,10 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
   const compressionLevel = 6;
   const packed: AsyncIterable<Buffer> = pipeline(verifiedChunks, compressStream(codec, compressionLevel), ignoreError);
   report.bytes += await blaming(full.key, async () => {
-    return await target.putStream(key, packed, { bytesMax: packedBytesMax(manifest.plainBytes), signal });
+    return await target.putStream(key, packed, {
+      bytesMax: packedBytesMax(manifest.plainBytes),
+      ...(signal && { signal }),
+    });
   });
   return key;
 }
