@@ -31,8 +31,9 @@ export function plannedKeys(
     // Objects that depend on a selected one may be outside the prefix.
     const outside = [...wanted].filter((name) => !name.startsWith(start)).map((name) => Buffer.from(name, 'latin1'));
     yield* livePages(store, outside);
-    for await (const page of store.scan(prefix, { keysOnly }))
+    for await (const page of store.scan(prefix, { keysOnly })) {
       yield new Map([...page].filter(([name]) => wanted.has(name)));
+    }
   }
   const read: TargetStore['read'] = async (keys) => {
     const live = new Map<string, LiveKey>();
