@@ -33,7 +33,7 @@ export function releaseSteps(
     if (record !== undefined && releases.size < RELEASES_MAX) releases.add(record.release);
   }
   if (releases.size === 0) return [];
-  const advice = (en: string, zh: string): ManualStep['text'] => ({
+  const advice = ({ en, zh }: ManualStep['text']): ManualStep['text'] => ({
     en: `This plan changes the records of a Helm release, but keeps newer records and objects, so Helm may report a version that is not running. To undo a Helm upgrade, use \`rollback --release\` instead${en}`,
     zh: `此计划会更改 Helm release 的记录，但保留更新的记录和对象，因此 Helm 报告的版本可能与实际运行的不符。要撤销 Helm 升级，请改用 \`rollback --release\`${zh}`,
   });
@@ -41,7 +41,7 @@ export function releaseSteps(
   if (flags.includes('--kube-target')) {
     return [
       {
-        text: advice(', with --kubeconfig for this API server.', '，并用 --kubeconfig 指定此 API server。'),
+        text: advice({ en: ', with --kubeconfig for this API server.', zh: '，并用 --kubeconfig 指定此 API server。' }),
         commands: [],
       },
     ];
@@ -52,5 +52,5 @@ export function releaseSteps(
     const [namespace, name] = release.split('/') as [string, string];
     return ['etcd-ops', 'rollback', '--release', name, '--namespace', namespace, ...flags, ...stateWords];
   });
-  return [{ text: advice(':', '：'), commands }];
+  return [{ text: advice({ en: ':', zh: '：' }), commands }];
 }

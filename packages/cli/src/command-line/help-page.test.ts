@@ -132,7 +132,7 @@ test.each([
   ['delete nightly', 'unpin NAME'],
   ['backup delete nightly', 'unpin NAME'],
   ['backup delete', 'unpin NAME'],
-  ['backup remove nightly weekly', 'unpin NAME'],
+  ['backup delete nightly weekly', 'unpin NAME'],
   ['snapshot delete nightly', 'unpin NAME'],
   ['snapshot rm nightly', 'unpin NAME'],
   ['backup create nightly', 'backup --name nightly'],

@@ -123,11 +123,8 @@ export const needlessWord: StrayWordRule = (word, command) =>
   /^(?:now|latest|backups?)$/.test(word) ? command : undefined;
 
 /** Recognises a verb that other tools put after a noun, as in `backup list` and `service stop`. */
-export const verbOfOtherTool: StrayWordRule = (word, command) => {
-  if (/^(?:list|status|restore|verify|members|deleted)$/.test(word)) return word;
-  // On its own, `remove` is taken to mean uninstalling.
-  return commandForWord(word === 'remove' && command !== 'service' ? 'delete' : word);
-};
+export const verbOfOtherTool: StrayWordRule = (word) =>
+  /^(?:list|status|restore|verify|members|deleted)$/.test(word) ? word : commandForWord(word);
 
 /**
  * Returns a rule for an unexpected argument that matches the pattern `form`. The rule suggests putting `meant` before the argument. `meant`
