@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, rmSync } from 'node:fs';
 import { createAuthority, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { beforeSuite, Keys, UserShell } from '../fixture/index.ts';
@@ -47,6 +47,15 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
 
   test('is told so by init', () => {
     expect(setUp).toMatch(NO_CERTIFICATES);
+  });
+
+  test('is not told so by init if it has SSH hosts, through which undelete reaches etcd', async () => {
+    const config = `${configOf(shell)}.with-hosts.yaml`;
+    copyFileSync(configOf(shell), config);
+    appendFileSync(config, 'ssh: [m1=admin@cp1.invalid]\n');
+    const { stdout, stderr, exitCode } = await shell.run(['init', '--role', 'workstation', '--config', config]);
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout).not.toContain('certificates');
   });
 
   test('is told so once by check, which still judges the backups', async () => {

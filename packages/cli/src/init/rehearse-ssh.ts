@@ -98,7 +98,7 @@ async function readDocument(path: string): Promise<Document> {
   return readYaml(await readConfigText(path), { schema: 'failsafe', uniqueKeys: false }).document;
 }
 
-async function hasSavedHosts(path: string): Promise<boolean> {
+export async function hasSavedHosts(path: string): Promise<boolean> {
   const document = await readDocument(path);
   return document.has('ssh') || document.hasIn(['recover', 'ssh']);
 }

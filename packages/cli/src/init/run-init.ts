@@ -137,7 +137,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     const sudo = isRoot && (plan.service ?? shell['SUDO_USER']) !== undefined ? ['sudo'] : [];
     const initAgain = [...sudo, 'etcd-ops', 'init', ...(path === defaultPath ? [] : ['--config', path])];
     const ssh = await rehearseSsh(plan, context, initAgain);
-    warnOfMissingCredentials(plan, context);
+    await warnOfMissingCredentials(plan, context);
     showWarnings();
     if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config: configFlags, initAgain })}`);
     if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
