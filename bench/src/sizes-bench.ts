@@ -33,6 +33,7 @@ for (const size of sizes) {
   await using data = await startDeletedKeys(size);
   if (size === sizes.at(-1)) {
     for (const peer of new Set(jobs.map((job) => job.peer))) if (peer) peerMs.set(peer, await peer.run(data));
+    for (const [peer, ms] of peerMs) console.error(`${size} keys, ${peer!.name}: ${(ms / 1_000).toFixed(1)} s`);
   }
   for (const job of jobs) {
     const isSkipped = job.writes === true && job.through !== 'command line' && size > Number(values['write-keys-max']);
