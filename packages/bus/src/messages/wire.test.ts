@@ -91,7 +91,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'status-request': { schema: statusRequestSchema, hash: 'f50b9acd7a8d14bb' },
   task: { schema: taskSchema, hash: '5c44cea3bffc2eb7' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },
-  'undelete-answer': { schema: undeleteAnswerSchema, hash: '826720211fed91dd' },
+  'undelete-answer': { schema: undeleteAnswerSchema, hash: '05264f3641d30f65' },
   'undelete-request': { schema: undeleteRequestSchema, hash: '623a190ac88b5f77' },
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
   'usage-request': { schema: usageRequestSchema, hash: '3651177e868679a3' },
