@@ -19,7 +19,7 @@ FROM ${NATS_IMAGE} AS nats
 FROM ${ETCD_IMAGE} AS etcd
 
 FROM ${NODE_IMAGE} AS program
-ARG PNPM_VERSION=12.21.0
+ARG PNPM_VERSION=12.32.0
 ENV CI=true
 RUN npm install --global --no-fund --no-audit --loglevel=error pnpm@${PNPM_VERSION}
 WORKDIR /app

@@ -6,8 +6,8 @@
 # step first checks a stamp file, which needs no lock and almost no subprocess. A missing dependency is fetched, under the lock, into a
 # *.part.<pid> folder and then renamed. A killed run therefore leaves only that temporary folder behind.
 
-node_version=24.24.0
-pnpm_version=12.21.0
+node_version=24.24.1
+pnpm_version=12.32.0
 oldest_major=24 oldest_minor=12
 tools=$root/.tools
 log=$tools/fetch.log
