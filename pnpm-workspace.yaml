@@ -16,6 +16,7 @@ catalog:
   '@azure/identity': 4.14.1
   '@azure/storage-blob': 12.35.0
   '@clack/prompts': 1.9.1
+  '@exodus/bytes': 1.16.0
   '@fastify/cookie': 11.1.6
   '@fastify/helmet': 13.2.1
   '@fastify/rate-limit': 11.3.1
@@ -46,6 +47,8 @@ catalog:
   axe-core: 4.14.2
   bcryptjs: 3.0.3
   cborg: 7.0.1
+  cron-parser: 5.12.2
+  csv-parse: 7.0.3
   diff: 10.0.1
   etcd3: 1.1.2
   fast-check: 4.11.1
@@ -54,6 +57,7 @@ catalog:
   google-auth-library: 11.4.2
   knip: 6.63.0
   kubernetes-models: 5.1.0
+  leven: 4.1.0
   markdown-to-jsx: 9.12.2
   nats: 2.29.3
   node-cron: 4.7.0
@@ -64,9 +68,12 @@ catalog:
   oxlint: 1.94.0
   pino: 10.4.0
   playwright-core: 1.66.1
+  # The version that etcd3 uses, so that the bundle has one copy.
+  protobufjs: 7.6.6
   react-dom: 19.3.1
   react: 19.3.1
   rolldown: 1.6.0
+  string-width: 9.0.0
   tar-stream: 3.3.0
   turbo: 2.11.20
   typescript: 7.1.2
