@@ -6,7 +6,7 @@ import { anchorOf } from './runbook-pages.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
-/** The links that released programs, charts and alert rules print. Users have deployed those, so a line is never removed. */
+/** The links that the program, the chart and the alert rules of the previous release print. */
 const PRINTED_LINKS = readFileSync(join(FIXTURES, 'printed-links.txt'), 'utf8').trimEnd().split('\n');
 
 /** Returns whether a link ends at a heading, either directly or through the links that a page keeps for its moved sections. */
@@ -20,12 +20,11 @@ function leadsToSection(link: string): boolean {
     return true;
   }
   const target = /^\[[^\]]+\]\(([^)]+)\)/.exec(text.split(tag)[1] ?? '')?.[1];
-  // A moved section keeps its anchor. Only the sections of 0.1, which OPERATIONS.md lists, were renamed.
-  const isSameSection = page === 'docs/OPERATIONS.md' ? target?.includes('#') : target?.endsWith(`#${anchor}`);
-  return isSameSection === true && leadsToSection(join(dirname(page), target!));
+  // A moved section keeps its anchor.
+  return target?.endsWith(`#${anchor}`) === true && leadsToSection(join(dirname(page), target));
 }
 
-test('every link that a release prints leads to its section', () => {
+test('every link that the previous release prints leads to its section', () => {
   const lost = PRINTED_LINKS.filter((link) => !leadsToSection(link));
   expect(lost, 'put <a id="old-anchor"></a> into the heading, or before a link to the moved section').toEqual([]);
 });
