@@ -4,7 +4,7 @@ import { onlyTheListKnowsCommands } from './tidy/command-rules.ts';
 import { foldersImportDownward } from './tidy/folder-order.ts';
 import { noImportsFormCycle } from './tidy/import-cycles.ts';
 import { importsOf } from './tidy/imports.ts';
-import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
+import { anchorsAreUsed, guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
 import { noPollStartsProcess } from './tidy/poll-rules.ts';
 import { childrenSurviveHangUp, quickTestsStartKnownPrograms } from './tidy/program-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
@@ -330,6 +330,20 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [file('docs/a.md', '[b](b.md)')],
       [file('docs/a.md', '# One\n[b](#two)')],
       [file('docs/b.md', '# One'), file('docs/a.md', '[b](b.md#two)')],
+    ],
+  },
+  'anchors are used': {
+    rule: anchorsAreUsed,
+    good: [
+      file('docs/b.md', '<a id="linked"></a><a id="printed"></a> `<a id="example">`'),
+      file('docs/zh/b.md', '<a id="printed"></a>'),
+      file('docs/a.md', '[b](b.md#linked)'),
+      source('packages/cli/src/a.ts', "const page = 'docs/b.md#printed';"),
+    ],
+    bad: [
+      [file('docs/b.md', '<a id="old"></a>')],
+      [file('docs/zh/b.md', '<a id="old"></a>'), file('docs/a.md', '[b](b.md#old)')],
+      [file('docs/b.md', '<a id="old"></a>'), source('packages/cli/src/a.ts', "const page = 'docs/ab.md#old';")],
     ],
   },
   'no code branches on the language': {

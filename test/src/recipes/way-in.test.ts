@@ -6,15 +6,13 @@ import { EDITIONS, twinOf } from './documented-commands.ts';
 const repository = join(import.meta.dirname, '..', '..', '..');
 const read = (page: string): string => readFileSync(join(repository, page), 'utf8');
 
-/** OPERATIONS.md only keeps the addresses that old alert rules name. */
-const NOT_IN_INDEX = new Set(['README.md', 'OPERATIONS.md']);
 const EMERGENCIES = ['database-full', 'member-lost', 'quorum-lost', 'data-damaged', 'members-split', 'cluster-lost'];
 
 test.for(EDITIONS)('every page in $language is two clicks from the README', ({ pathOf }) => {
   expect(read(pathOf('README.md'))).toContain(`](${pathOf('docs/README.md')})`);
   const index = read(pathOf('docs/README.md'));
   const pages = readdirSync(join(repository, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
-    (page) => page.endsWith('.md') && !page.startsWith('zh/') && !NOT_IN_INDEX.has(page),
+    (page) => page.endsWith('.md') && !page.startsWith('zh/') && page !== 'README.md',
   );
   expect(pages.filter((page) => !index.includes(`${page})`))).toEqual([]);
 });

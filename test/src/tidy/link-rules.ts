@@ -6,22 +6,42 @@ import type { Rule } from './structure-rules.ts';
 export const linksLeadSomewhere: Rule = (files) => {
   const byPath = new Map(files.map((file) => [file.path, file]));
   const directories = new Set(files.flatMap(({ path }) => parents(path)));
-  return files
-    .filter(({ path }) => path.endsWith('.md'))
-    .flatMap(({ path, text }) =>
-      [...prose(text).matchAll(/\](?:\(|: )(?!\w+:)([^)#\s]*)(?:#([^)\s]+))?(?:\)|$)/gm)].flatMap(
-        ([, name = '', anchor]) => {
-          const target = name === '' ? path : posix.join(posix.dirname(path), name);
-          const page = byPath.get(target);
-          if (page === undefined) {
-            return directories.has(target) ? [] : [`${path} links to ${target}, which is not there`];
-          }
-          if (anchor === undefined || anchorsOf(page).has(anchor)) return [];
-          return [`${path} links to ${target}#${anchor}, which has no such heading`];
-        },
-      ),
-    );
+  return linksIn(files).flatMap(({ path, target, anchor }) => {
+    const page = byPath.get(target);
+    if (page === undefined) return directories.has(target) ? [] : [`${path} links to ${target}, which is not there`];
+    if (anchor === undefined || anchorsOf(page).has(anchor)) return [];
+    return [`${path} links to ${target}#${anchor}, which has no such heading`];
+  });
 };
+
+/** An `<a id>` needs a link from a page, or a mention in another file. Code names only the English page, so a mention counts for its twin. */
+export const anchorsAreUsed: Rule = (files) => {
+  const linked = new Set(linksIn(files).map(({ target, anchor }) => `${target}#${anchor}`));
+  const mentioned = new Set(
+    files.flatMap(({ path, text }) => (path.endsWith('.md') ? [] : (text.match(/(?<![\w-])[\w-]+\.md#[\w-]+/g) ?? []))),
+  );
+  return pagesIn(files).flatMap(({ path, text }) =>
+    [...prose(text).matchAll(/<a id="([^"]+)">/g)]
+      .filter(([, id]) => !linked.has(`${path}#${id}`) && !mentioned.has(`${posix.basename(path)}#${id}`))
+      .map(([, id]) => `${path} has the anchor ${id}, which nothing uses`),
+  );
+};
+
+function pagesIn(files: readonly RepositoryFile[]): RepositoryFile[] {
+  return files.filter(({ path }) => path.endsWith('.md'));
+}
+
+function linksIn(files: readonly RepositoryFile[]): { path: string; target: string; anchor: string | undefined }[] {
+  return pagesIn(files).flatMap(({ path, text }) =>
+    [...prose(text).matchAll(/\](?:\(|: )(?!\w+:)([^)#\s]*)(?:#([^)\s]+))?(?:\)|$)/gm)].map(
+      ([, name = '', anchor]) => ({
+        path,
+        target: name === '' ? path : posix.join(posix.dirname(path), name),
+        anchor,
+      }),
+    ),
+  );
+}
 
 function parents(path: string): string[] {
   const parts = path.split('/').slice(0, -1);

@@ -5,7 +5,7 @@ import { JSON_FIELDS } from './json-fields.ts';
 import { withPlaceholders } from './list-item.ts';
 import { onlyShowsPlan, SharedFlags } from './shared-flags.ts';
 
-const HEAD = `# <a id="commands"></a>Command-line reference
+const HEAD = `# Command-line reference
 
 <!-- made by tools/docs/src/write-docs.ts -->
 

@@ -72,7 +72,7 @@ test('every failure has a documented exit code, and a reason and remedy in full 
     expect(EXIT_CODES, code).toHaveProperty(String(exit));
     expect(cause, code).toMatch(/^([A-Z`]|etcd ).*\.$/);
     expect(renderOn<string>(what), code).toMatch(/^([A-Z`]|etcd ).*\.$/);
-    const [, failures = ''] = failureTables().split(new RegExp(`\\n## (?:<a id="[^"]+"></a>)?${exit}: `));
+    const [, failures = ''] = failureTables().split(`\n## ${exit}: `);
     expect(failures.split('\n## ')[0]).toContain(`\n| \`${code}\``);
   }
 });

@@ -14,21 +14,6 @@ export const FAILURE_PAGES: Readonly<Record<Language, string>> = {
 
 const HEADINGS: LocalizedText = { en: '| error | what happened | what to do |', zh: '| 错误 | 原因 | 处理 |' };
 
-/** The anchors that earlier releases used for English headings that have been renamed, by exit code. Links to them must keep working. */
-const RELEASED_ANCHORS: Readonly<Record<string, string>> = {
-  0: '0-done-for-demo-everything-was-equal',
-  2: '2-usage-or-configuration',
-  5: '5-that-revision-or-time-cannot-be-restored',
-  7: '7-the-target-directory-holds-data-or-lies-outside-the-allowed-roots',
-  8: '8-etcd',
-  9: '9-store',
-  10: '10-nats',
-  11: '11-two-things-that-must-be-equal-differ',
-  12: '12-environment-a-program-the-state-directory-or-the-disk',
-  13: '13-encrypted-and-no-available-identity-can-decrypt-it',
-  69: '69-the-first-run-could-not-fetch-what-it-needs',
-};
-
 /** Returns the part of the page that has a section for each exit code, with its failures. */
 export function failureTables(language: Language = 'en'): string {
   const codes = Object.keys(ERROR_CODES) as ErrorCode[];
@@ -36,8 +21,7 @@ export function failureTables(language: Language = 'en'): string {
     const rows = codes
       .filter((code) => String(ERROR_CODES[code].exit) === exitCode)
       .map((code) => rowOf(code, language));
-    const id = { en: RELEASED_ANCHORS[exitCode], zh: undefined }[language];
-    const title = `## ${id === undefined ? '' : `<a id="${id}"></a>`}${exitCode}${COLON[language]}${meaning[language]}`;
+    const title = `## ${exitCode}${COLON[language]}${meaning[language]}`;
     return [title, ...(rows.length === 0 ? [] : ['', HEADINGS[language], '|---|---|---|', ...rows])].join('\n');
   });
   return [BEGIN, ...sections, END].join('\n\n');

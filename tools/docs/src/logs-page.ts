@@ -1,7 +1,7 @@
 import { LOG_EVENTS, type LogEvents } from '@etcd-ops/service-kit';
 import { runbookLink } from './runbook-pages.ts';
 
-const HEAD = `# <a id="log-lines"></a>Log messages and log format
+const HEAD = `# Log messages and log format
 
 <!-- made by tools/docs/src/write-docs.ts from packages/service-kit/src/log-events -->
 
@@ -31,7 +31,7 @@ export function logsPage(): string {
     '',
     ...explained.flatMap(({ who, events }) => [`- ${who}`, ...eventList(events)]),
     '',
-    '## <a id="explained-by-their-msg"></a>Events that need no further explanation',
+    '## Events that need no further explanation',
     '',
     ...groups.map(({ who, events }) => `- ${who}: ${plainNames(events)}`),
     '',

@@ -17,7 +17,7 @@ const DESCRIBED = new Set(
     .map((name) => `etcdops_${name}`),
 );
 
-const HEAD = `# <a id="metrics"></a>Prometheus metrics
+const HEAD = `# Prometheus metrics
 
 <!-- made by tools/docs/src/write-docs.ts -->
 
@@ -30,7 +30,7 @@ Every etcd-ops process serves Prometheus metrics at \`GET /metrics\`. Set the ad
 `;
 
 const COMPAT_HEAD = `
-## <a id="names-of-other-tools"></a>Metrics compatible with other tools
+## Metrics compatible with other tools
 
 To keep using the dashboards and alerts of another backup tool, you can export its metric names in addition. Choose \`seed\` for the Go implementation of etcd-ops, or \`gardener\` for Gardener's etcd-backup-restore. Set this with \`--metrics-compat\`, with \`metricsCompat\` in the configuration file of \`up\`, or with \`ETCD_OPS_METRICS_COMPAT\`. \`snapshot\` and \`up\` export all of these metrics. A service that runs as a separate process exports those for which it has the data, and most of them come from the scheduler. The snapshot kinds are \`Full\`, \`Incr\` and \`Chunk\`, which is always 0. If you back up several clusters, all these metrics have the label \`cluster\`, except the durations of snapshots and restores.
 

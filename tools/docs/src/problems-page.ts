@@ -6,9 +6,9 @@ export const PROBLEM_PAGES: Readonly<Record<Language, string>> = { en: 'PROBLEMS
 
 const TEXTS = {
   en: {
-    title: '<a id="problems"></a>Troubleshooting: problems that `status` reports',
+    title: 'Troubleshooting: problems that `status` reports',
     about:
-      'Use this page for troubleshooting. It lists every problem that [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) and `check` can report, with the most urgent first. Each `id` links to its runbook, and stays the same in later versions. [中文](zh/PROBLEMS.md)',
+      'Use this page for troubleshooting. It lists every problem that [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) and `check` can report, with the most urgent first. Each `id` links to its runbook. [中文](zh/PROBLEMS.md)',
     columns: '| `id` | example | command |',
     critical:
       '## Critical at once\n\nEach of these problems proves that [an outcome](operations/monitoring.md#what-all-is-well-means) has failed.',
@@ -18,9 +18,9 @@ const TEXTS = {
       '## Warnings\n\nThree of these can be critical too: `gap` in its first hour, `certificate-expires` in the last seven days, and `not-proven` with `--max-proof-age`.',
   },
   zh: {
-    title: '<a id="问题一览"></a>故障排查：`status` 报告的问题',
+    title: '故障排查：`status` 报告的问题',
     about:
-      '本页用于故障排查，按紧急程度列出 [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) 与 `check` 可能报告的全部问题。每个 `id` 在以后的版本中保持不变，并链接到相应的处理手册。[English](../PROBLEMS.md)',
+      '本页用于故障排查，按紧急程度列出 [`etcd-ops status`](operations/monitoring.md#what-is-wrong-now-status) 与 `check` 可能报告的全部问题。每个 `id` 都链接到相应的处理手册。[English](../PROBLEMS.md)',
     columns: '| `id` | 示例 | 命令 |',
     critical:
       '## 立即成为严重问题\n\n这些问题都能证明[某项结果](operations/monitoring.md#what-all-is-well-means)已不成立。',

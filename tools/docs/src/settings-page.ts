@@ -10,7 +10,7 @@ import { watcherSettings } from '@etcd-ops/watcher';
 import { z } from 'zod';
 import { item } from './list-item.ts';
 
-const HEAD = `# <a id="settings-of-the-services"></a>Environment variables
+const HEAD = `# Environment variables
 
 <!-- made by tools/docs/src/write-docs.ts from settings.ts of each service -->
 
