@@ -43,16 +43,16 @@ test.for([
 ] as const)('if the store says that this clock is %i s fast, a lease of 200 s ago is %s', async ([seconds, state]) => {
   await using dir = tempDir();
   const { store, inventory } = await repository(dir);
-  const bucketFacts = () => Promise.resolve({ clockAheadMs: -seconds * 1_000, unreadable: [] });
-  const { lease } = await readLease(Object.assign(store, { bucketFacts }), inventory, { clockAheadMs: 0 });
+  const clockAheadMs = () => -seconds * 1_000;
+  const { lease } = await readLease(Object.assign(store, { clockAheadMs }), inventory, { clockAheadMs: 0 });
   expect(lease.state).toBe(state);
 });
 
-test('a slow clock does not make an expired lease look valid, and gets the records by its own time', async () => {
+test.for([100_000, 500_000])('a clock that is %i ms slow does not make an expired lease look valid', async (slowMs) => {
   await using dir = tempDir();
-  const { store, inventory } = await repository(dir, 500_000);
-  const bucketFacts = () => Promise.resolve({ clockAheadMs: 500_000, unreadable: [] });
-  const { lease, writers } = await readLease(Object.assign(store, { bucketFacts }), inventory, { clockAheadMs: 0 });
+  const { store, inventory } = await repository(dir, slowMs);
+  const clockAheadMs = () => slowMs;
+  const { lease, writers } = await readLease(Object.assign(store, { clockAheadMs }), inventory, { clockAheadMs: 0 });
   expect(lease.state).toBe('expired');
   expect(writers[0]!.modifiedAtMs).toBeLessThan(Date.now() - 199_000);
 });

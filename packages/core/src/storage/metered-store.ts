@@ -49,6 +49,7 @@ export function meteredStore(inner: ObjectStore, meter: StoreMeter): ObjectStore
     delete: async (keys) => await timer.run('delete', async () => await inner.delete(keys)),
     versions: inner.versions,
     folders: inner.folders,
+    clockAheadMs: () => inner.clockAheadMs?.(),
   };
   addOptional(store, inner, timer);
   return store;

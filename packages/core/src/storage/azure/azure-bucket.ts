@@ -238,13 +238,15 @@ export class AzureBucket implements RemoteBucket {
     // Version-level immutability requires versioning.
     const keepsVersions = locksVersions || this.#keepsVersions;
     if (keepsVersions === undefined) unreadable.push('versioning: Azure reports it only in the response to a write');
-    const { clockAheadMs } = this.#connection.http;
     return {
       unreadable,
       ...(keepsVersions === undefined ? {} : { versioning: keepsVersions ? 'on' : 'off' }),
       ...(headers === undefined ? {} : { objectLock: { enabled: locksVersions || hasPolicy, isDefaultUnknown: true } }),
-      ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
     };
+  }
+
+  clockAheadMs(): number | undefined {
+    return this.#connection.http.clockAheadMs;
   }
 
   get credentials(): CachedCredentials {

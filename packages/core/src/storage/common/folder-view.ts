@@ -13,6 +13,7 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
     description: store.description,
     capabilities: store.capabilities,
     asOfMs: store.asOfMs,
+    clockAheadMs: () => store.clockAheadMs?.(),
     ...(store.bucketFacts === undefined ? {} : { bucketFacts: async (options) => await store.bucketFacts!(options) }),
     put: async (key, body, options) => await store.put(toRealKey(key), body, options),
     putFile: async (key, path, options) => await store.putFile(toRealKey(key), path, options),

@@ -193,6 +193,8 @@ export interface ObjectStore {
   extendLock?(key: string, lock: LockExtension, version?: VersionChoice): Promise<void>;
   /** Access to old object versions. It is present if the provider supports versioning, even if this bucket has not enabled it. */
   readonly versions?: StoreVersions | undefined;
+  /** Returns how far the store's clock was ahead of ours at its last response. It sends no request, and a local store does not know. */
+  clockAheadMs?(): number | undefined;
   /** Reads the bucket's settings, for a check of the configuration. */
   bucketFacts?(options?: { signal?: AbortSignal }): Promise<BucketFacts>;
   /** Returns the path of an object that is an ordinary local file, so that a restore can clone it; undefined for remote stores. */

@@ -282,14 +282,16 @@ export class GcsBucket implements RemoteBucket {
   }
 
   async bucketFacts({ signal }: RequestOptions): Promise<BucketFacts> {
-    const facts = await this.#readBucketResource({ signal })
+    return await this.#readBucketResource({ signal })
       .then(factsOf)
       .catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
         return { unreadable: [`versioning, locks and lifecycle rules: ${describeError(error)}`] };
       });
-    const { clockAheadMs } = this.#connection.http;
-    return { ...facts, ...(clockAheadMs === undefined ? {} : { clockAheadMs }) };
+  }
+
+  clockAheadMs(): number | undefined {
+    return this.#connection.http.clockAheadMs;
   }
 
   get credentials(): CachedCredentials {

@@ -45,12 +45,10 @@ export async function ossBucketFacts(calls: OssCalls, bucket: string, options: R
     return (isPerObject ? await readObjectWorm(calls, bucket, options) : undefined) ?? lockOf(worm);
   });
   const lifecycle = await readIfPermitted('lifecycle rules', async () => await readLifecycle(calls, bucket, options));
-  const clockAheadMs = calls.clockAheadMs;
   return {
     ...(versioning === undefined ? {} : { versioning }),
     ...(objectLock === undefined ? {} : { objectLock }),
     ...(lifecycle === undefined ? {} : { lifecycle }),
-    ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
     unreadable,
   };
 }

@@ -219,6 +219,10 @@ export class OssBucket implements RemoteBucket {
     return await ossBucketFacts(this.#calls, this.#bucket, options);
   }
 
+  clockAheadMs(): number | undefined {
+    return this.#calls.clockAheadMs;
+  }
+
   get credentials(): CachedCredentials {
     return this.#calls.credentials;
   }

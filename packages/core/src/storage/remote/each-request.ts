@@ -84,6 +84,7 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
           bucketFacts: (options: RequestOptions) =>
             run('bucketFacts', options, async () => (await inner.bucketFacts?.(options)) ?? { unreadable: [] }),
         }),
+    clockAheadMs: () => inner.clockAheadMs?.(),
     close: () => inner.close(),
   };
 }

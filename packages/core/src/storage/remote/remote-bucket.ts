@@ -213,6 +213,7 @@ export interface RemoteBucket {
   listVersionsPage?(prefix: string, options: RequestOptions & VersionCursor): Promise<VersionPage>;
   /** Returns whether a delete marker hides an object. It is present if the service reports this in its response for a missing object. */
   hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;
+  clockAheadMs?(): number | undefined;
   bucketFacts?(options: RequestOptions): Promise<BucketFacts>;
   close(): void;
 }

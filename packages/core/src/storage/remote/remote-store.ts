@@ -173,9 +173,15 @@ export class RemoteStore implements ObjectStore {
     await this.#bucket.extendLock(this.#checkedFullKey('Locking', key), lock, version);
   }
 
+  clockAheadMs(): number | undefined {
+    return this.#bucket.clockAheadMs?.();
+  }
+
   async bucketFacts({ signal }: { signal?: AbortSignal } = {}): Promise<BucketFacts> {
     const facts = await this.#bucket.bucketFacts?.({ signal });
-    return facts ?? { unreadable: [`${this.description} does not report its settings`] };
+    if (facts === undefined) return { unreadable: [`${this.description} does not report its settings`] };
+    const clockAheadMs = this.clockAheadMs();
+    return { ...facts, ...(clockAheadMs !== undefined && { clockAheadMs }) };
   }
 
   close(): Promise<void> {

@@ -253,11 +253,11 @@ export class S3Bucket implements RemoteBucket {
       );
     });
     const unreadable = [...facts.unreadable, ...(isMinio(this.#connection.product) ? [UPLOADS_OF_MINIO] : [])];
-    return {
-      ...facts,
-      unreadable,
-      ...(this.#connection.clockAheadMs === undefined ? {} : { clockAheadMs: this.#connection.clockAheadMs }),
-    };
+    return { ...facts, unreadable };
+  }
+
+  clockAheadMs(): number | undefined {
+    return this.#connection.clockAheadMs;
   }
 
   get credentials(): CachedCredentials {

@@ -205,6 +205,7 @@ describe('clocks', () => {
     const store = await fixture.open({ prefix: 'clock' });
     expect(await store.put('a', Buffer.from('x'))).toBe('created');
     const { clockAheadMs } = await store.bucketFacts!();
+    expect(store.clockAheadMs!()).toBe(clockAheadMs);
     expect(Math.abs(clockAheadMs! - aheadMs)).toBeLessThan(60_000);
   });
 
