@@ -21,12 +21,11 @@ import { cutDeltas, type CutPosition, type CutStep } from './delta-cutter.ts';
 import { beginsTimeline, makeDurable, type DurableStep } from './durable-step.ts';
 import type { UploaderMetrics } from './metrics.ts';
 import { readPosition, savePosition, type RecordedPosition } from './recorded-position.ts';
-import { clusterIdOfTimeline, recordTimeline } from './repository-records.ts';
+import { clusterIdOfTimeline, recordTimeline, type RepositoryOptions } from './repository-records.ts';
 import { isTrimmedBeyond, readPositionFromDeltas } from './trimmed-beyond.ts';
 
-export interface DeltaTaskOptions {
+export interface DeltaTaskOptions extends RepositoryOptions {
   bus: Bus;
-  store: ObjectStore;
   deltaObjectBytesMax: number;
   packing: Packing;
   logger: Logger;
@@ -248,12 +247,14 @@ async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
   position: CutPosition | undefined,
   cluster: string,
-  { store }: DeltaTaskOptions,
+  options: DeltaTaskOptions,
 ): AsyncGenerator<EventRead> {
   for await (const event of events) {
     const isSkipped =
       event.kind === 'start' && event.timeline === position?.timeline && event.revision <= position.revision;
-    if (isSkipped && beginsTimeline(event)) await recordTimeline(store, { ...event, cluster, atMs: event.observedMs });
+    if (isSkipped && beginsTimeline(event)) {
+      await recordTimeline(options, { ...event, cluster, atMs: event.observedMs });
+    }
     yield event;
   }
 }

@@ -1,11 +1,10 @@
 import type { StartEvent } from '@etcd-ops/bus';
-import { putDelta, putLeases, type ObjectStore, type Packing, type PinRecord } from '@etcd-ops/core';
+import { putDelta, putLeases, type Packing, type PinRecord } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { CutStep } from './delta-cutter.ts';
-import { recordTimeline } from './repository-records.ts';
+import { recordTimeline, type RepositoryOptions } from './repository-records.ts';
 
-export interface StepOptions {
-  store: ObjectStore;
+export interface StepOptions extends RepositoryOptions {
   packing: Packing;
   logger: Logger;
   signal: AbortSignal;
@@ -66,15 +65,11 @@ async function storeDelta(
   return { step: { ...step, position: { ...step.position, sequence: step.rowsSequence } }, storedBytes };
 }
 
-async function recordStart(
-  step: CutStep & { kind: 'start' },
-  cluster: string,
-  { store, logger }: StepOptions,
-): Promise<void> {
+async function recordStart(step: CutStep & { kind: 'start' }, cluster: string, options: StepOptions): Promise<void> {
   const { timeline, clusterId, revision, observedMs, after } = step.start;
   if (!beginsTimeline(step.start)) return;
   const previousTimeline = step.previous?.timeline ?? timeline;
-  const pin = await recordTimeline(store, {
+  const pin = await recordTimeline(options, {
     cluster,
     timeline,
     clusterId,
@@ -85,7 +80,7 @@ async function recordStart(
       ? {}
       : { previous: { timeline: previousTimeline, revision: after } }),
   });
-  if (pin !== undefined) reportPin(logger, pin);
+  if (pin !== undefined) reportPin(options.logger, pin);
 }
 
 /** Logs that a timeline has ended, and that its final state was pinned. */

@@ -36,7 +36,7 @@ import { findOrigins } from './origins-of-full.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
 import { findFullOfTask, type FullOfTask } from './full-of-task.ts';
-import { recordCluster, recordTimeline } from './repository-records.ts';
+import { recordCluster, recordTimeline, type RepositoryOptions } from './repository-records.ts';
 import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
@@ -45,7 +45,7 @@ import { spoolFull, uploadFull, type SpooledFull, type SpoolFullOptions } from '
 /** How long after the check of the lease an upload begins to look for a writer that has taken over. */
 const FULL_LATE_MS = 10_000;
 
-export interface FullTaskOptions extends SpoolFullOptions {
+export interface FullTaskOptions extends SpoolFullOptions, RepositoryOptions {
   bus: Bus;
   deltaObjectBytesMax: number;
   metrics: UploaderMetrics;
@@ -191,7 +191,7 @@ async function storeFull(
     ...encryptionOfPacking(packing),
   });
   const clusterFacts = { cluster, clusterId, atMs: spooled.beganMs };
-  await recordBeginning(store, {
+  await recordBeginning(options, {
     facts: clusterFacts,
     timeline,
     revision,
@@ -220,6 +220,7 @@ async function storeFull(
   }
   // Open the file before the upload, because an open file stays readable even if the store moves or deletes it.
   using fileForEdgeProof = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
+  await options.requireRepository?.();
   const stored = await guarded((given) => uploadFull(key, full, given));
   const manifest = await buildManifest({ ...manifestInput, capturedBy, stored });
   const loss = await findLoss(previousFull, manifest, { restored, store, signal });
@@ -267,7 +268,7 @@ function reportStoredFull(
 
 /** Writes `cluster.json`, and the record of a new timeline. A delta task usually writes the latter, but deltas may be disabled. */
 async function recordBeginning(
-  store: ObjectStore,
+  repository: RepositoryOptions,
   beginning: {
     facts: { cluster: string; clusterId: bigint; atMs: number };
     timeline: number;
@@ -280,12 +281,12 @@ async function recordBeginning(
   const { facts, timeline, revision, forkedFrom, isFirst, logger } = beginning;
   if (forkedFrom !== undefined) {
     const previous = { timeline: forkedFrom.timeline, revision: forkedFrom.revision };
-    const pin = await recordTimeline(store, { ...facts, timeline, revision, previous });
+    const pin = await recordTimeline(repository, { ...facts, timeline, revision, previous });
     if (pin !== undefined) reportPin(logger, pin);
   } else if (isFirst) {
-    await recordTimeline(store, { ...facts, timeline, revision });
+    await recordTimeline(repository, { ...facts, timeline, revision });
   } else {
-    await recordCluster(store, facts);
+    await recordCluster(repository.store, facts);
   }
 }
 

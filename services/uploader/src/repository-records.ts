@@ -24,6 +24,15 @@ export interface TimelineStart {
   previous?: { timeline: number; revision: number };
 }
 
+export interface RepositoryOptions {
+  store: ObjectStore;
+  /**
+   * Throws if a local repository has disappeared since the task began. It is called before a full snapshot or a timeline record is written,
+   * because either would make the empty mount point pass for the repository from then on.
+   */
+  requireRepository?: (() => Promise<void>) | undefined;
+}
+
 /** Writes `cluster.json` unless it exists. */
 export async function recordCluster(
   store: ObjectStore,
@@ -42,10 +51,17 @@ export async function recordCluster(
  * recorded without that pin.
  * @returns The pin, if this call created it.
  */
-export async function recordTimeline(store: ObjectStore, start: TimelineStart): Promise<PinRecord | undefined> {
+export async function recordTimeline(
+  { store, requireRepository }: RepositoryOptions,
+  start: TimelineStart,
+): Promise<PinRecord | undefined> {
   const { cluster, timeline, revision, previous } = start;
-  const isNew = timeline > 1 && (await store.stat(timelineRecordKey(cluster, timeline))) === undefined;
-  const pin = isNew ? await keepLastState(store, { cluster, timeline, beganMs: start.atMs }) : undefined;
+  if ((await store.stat(timelineRecordKey(cluster, timeline))) !== undefined) {
+    await recordCluster(store, start);
+    return undefined;
+  }
+  await requireRepository?.();
+  const pin = timeline > 1 ? await keepLastState(store, { cluster, timeline, beganMs: start.atMs }) : undefined;
   await recordCluster(store, start);
   const record: TimelineRecord = {
     version: 1,

@@ -33,7 +33,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
 import { fullTask, spooledFiles } from './testing/run-full.ts';
-import { CLUSTER, deltaTask, UploaderFixture } from './testing/uploader-fixture.ts';
+import { CLUSTER, deltaTask, proxy, UploaderFixture } from './testing/uploader-fixture.ts';
 import { writeEvents } from './testing/write-events.ts';
 
 async function run({ bus }: UploaderFixture, task: FullTask | DeltaTask): Promise<LastDone> {
@@ -113,6 +113,34 @@ describe('the uploader', skipFor(missingServers()), () => {
       expect((await run(fixture, task)).summary, task.kind).toMatchObject({ failure: { code: 'REPOSITORY_GONE' } });
     }
     expect(await run(fixture, fullTask())).toMatchObject({ ok: true });
+  });
+
+  it.for(['delta', 'full'] as const)('notices a repository that disappears during a %s task', async (kind) => {
+    await using etcd = await startEtcd();
+    await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
+    await using fixture = await UploaderFixture.open(etcd.endpoints);
+    const { bucket } = fixture.spec.store;
+    let isUnmounting = false;
+    // The disk goes away directly after the check with which a task begins.
+    const store = proxy(fixture.store, {
+      async stat(key) {
+        const found = await fixture.store.stat(key);
+        if (isUnmounting) rmSync(bucket, { recursive: true });
+        isUnmounting = false;
+        return found;
+      },
+    });
+    await using _uploader = await fixture.startUploader({ taskAttemptsMax: 1 }, { openStore: async () => store });
+    const scheduled = (): FullTask => ({ ...fullTask(), cause: 'schedule' });
+    await etcd.etcdctl('put', 'a', 'x');
+    await run(fixture, scheduled());
+    await etcd.etcdctl('put', 'b', 'x');
+    if (kind === 'delta') await writeEvents(fixture.bus, 1, 3, cluster.clusterId);
+
+    isUnmounting = true;
+    for (const task of [kind === 'delta' ? deltaTask(2) : scheduled(), scheduled()]) {
+      expect((await run(fixture, task)).summary).toMatchObject({ failure: { code: 'REPOSITORY_GONE' } });
+    }
   });
 
   it('reads etcd again unless only the store has failed, and not during a defragmentation', async () => {

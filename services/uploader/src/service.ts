@@ -121,12 +121,12 @@ function createDeltaPreparer(
   const { deltaObjectBytesMax } = settings;
   return async (spec: ClusterSpec, signal: AbortSignal): Promise<DeltaTaskOptions> => {
     const store = await openStore(spec.store);
-    // Throw if the repository has disappeared, as when its disk is not mounted.
-    if (settings.isOnRequest !== true) await presence.require(spec, store);
+    const requireRepository = settings.isOnRequest === true ? undefined : () => presence.require(spec, store);
+    await requireRepository?.();
     const packing = await packingOf(store, spec, { logger, signal });
     const uploads = new UploadGuard({ spec, bus, store, clock, signal });
     const guard = { uploads, lateAfterMs: storingMs(spec.snapshots.deltaPeriodMs) };
-    return { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, guard, signal };
+    return { bus, store, requireRepository, packing, deltaObjectBytesMax, logger, metrics, clock, guard, signal };
   };
 }
 
@@ -195,7 +195,9 @@ function createFullService(
       const spec = requireSpec(context, task.cluster);
       const store = await openStore(spec.store);
       // Only a snapshot that a user has requested may recreate a repository that has disappeared.
-      if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
+      const isRequested = task.cause === 'request' || settings.isOnRequest === true;
+      const requireRepository = isRequested ? undefined : () => presence.require(spec, store);
+      await requireRepository?.();
       // NATS has no record of an earlier task, so look in the repository. If it has a snapshot that serves this task, take no new one.
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};
@@ -223,6 +225,7 @@ function createFullService(
           spec,
           bus,
           store,
+          requireRepository,
           packing,
           review,
           // Ignore a private key that cannot be read. A backup does not need the key, and the restorer service already reports the problem.
