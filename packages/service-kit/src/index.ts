@@ -16,7 +16,7 @@ export { environmentName } from './config/load-config.ts';
 export { loadServiceConfig } from './config/load-config.ts';
 export { processEnvironment } from './config/process-environment.ts';
 export { booleanSetting, concurrencySetting, integerSetting, listSetting } from './config/settings.ts';
-export { LOG_EVENTS } from './log-events/index-of-events.ts';
+export { LOG_EVENTS, type LogFields } from './log-events/index-of-events.ts';
 export { type LogEvents } from './log-events/log-event.ts';
 export { createLogger, type Logger } from './logger.ts';
 export {

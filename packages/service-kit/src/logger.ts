@@ -3,15 +3,23 @@ import type { Language } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 import { destination, pino, stdTimeFunctions, type DestinationStream, type Logger as PinoLogger } from 'pino';
 import type { LogLevel } from './config/base-settings.ts';
-import { LOG_MESSAGES, type LogEventName } from './log-events/index-of-events.ts';
+import { logMessage, type LogEventName, type LogFields } from './log-events/index-of-events.ts';
 import { REDACTED, Redaction, SECRET_PATHS } from './redaction.ts';
 import { RepeatedWarnings } from './repeated-warnings.ts';
 import { formatForTerminal } from './terminal-log.ts';
 
 const NOT_IN_PRETTY_LINE = new Set(['level', 'time', 'name', 'service', 'msg', 'pid', 'hostname']);
 
-/** Writes one line, whose fixed `msg` comes from `log-events`. All variable data are fields, and `error` contains what was thrown. */
-type Log = (event: LogEventName, fields?: object) => void;
+/** Refuses undeclared fields. TypeScript itself does so only for a literal, and not for a variable or a spread. */
+type Only<Declared, Given> = Given & Record<Exclude<keyof Given, keyof Declared>, never>;
+
+/** Writes one line. `log-events` declares its fixed `msg` and its fields. The argument `fields` may be omitted if none is required. */
+type Log = <Name extends LogEventName, Given extends LogFields<Name>>(
+  event: Name,
+  ...fields: object extends LogFields<Name>
+    ? [fields?: Only<LogFields<Name>, Given>]
+    : [fields: Only<LogFields<Name>, Given>]
+) => void;
 
 export interface Logger {
   fatal: Log;
@@ -72,14 +80,14 @@ export function createLogger(options: LoggerOptions): Logger {
 function eventLogger(output: PinoLogger, warnings: RepeatedWarnings): Logger {
   const atLevel =
     (level: Exclude<keyof Logger, 'child'>): Log =>
-    (event, fields) => {
+    (event: LogEventName, fields?: object) => {
       if (!output.isLevelEnabled(level)) return;
       // `admit` returns undefined to suppress a warning, or else the number of repetitions that were suppressed before it.
       // The field `repeated` tells the reader how many identical warnings were suppressed before this one.
       const repeated =
         level === 'warn' ? warnings.admit(event, { ...output.bindings(), ...fields }, performance.now()) : 0;
       if (repeated === undefined) return;
-      output[level]({ event, ...fields, ...(repeated > 0 && { repeated }) }, LOG_MESSAGES.get(event));
+      output[level]({ event, ...fields, ...(repeated > 0 && { repeated }) }, logMessage(event));
     };
   return {
     fatal: atLevel('fatal'),

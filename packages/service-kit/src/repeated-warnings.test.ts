@@ -12,9 +12,9 @@ test('a logger folds the warnings of each cluster by themselves, and no errors',
   const lines: string[] = [];
   const logger = createLogger({ level: 'info', name: 'test', stream: { write: (line) => void lines.push(line) } });
   for (let turn = 0; turn < 20; turn++) {
-    for (const cluster of ['a', 'b']) logger.child({ cluster }).warn('task-failed', { reason: 'away' });
-    logger.error('task-dead', { reason: 'away' });
+    for (const cluster of ['a', 'b']) logger.child({ cluster }).warn('owner-not-renewed', { reason: 'away' });
+    logger.error('failed', { error: 'away' });
   }
   const count = (text: string): number => lines.filter((line) => line.includes(text)).length;
-  expect(['"cluster":"a"', '"cluster":"b"', 'task-dead'].map(count)).toEqual([5, 5, 20]);
+  expect(['"cluster":"a"', '"cluster":"b"', '"failed"'].map(count)).toEqual([5, 5, 20]);
 });

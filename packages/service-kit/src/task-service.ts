@@ -11,6 +11,7 @@ import {
   type WaitReason,
 } from '@etcd-ops/bus';
 import { ERROR_CODES, paced, runAsPodJob, workingFor, type Purpose } from '@etcd-ops/core';
+import type { LogFields } from './log-events/index-of-events.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceContext } from './service-context.ts';
@@ -253,7 +254,7 @@ class TaskTelemetry {
   }
 }
 
-function logFields(task: Task): Record<string, unknown> {
+function logFields(task: Task): LogFields<'task-left'> {
   const { id, kind, cluster, tick } = task;
   return {
     taskId: id,

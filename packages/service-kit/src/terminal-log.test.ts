@@ -5,6 +5,8 @@ import { EVENTS_ZH } from './log-events/events-zh.ts';
 import { LOG_EVENTS } from './log-events/index-of-events.ts';
 import { createLogger, type Logger, type LoggerOptions } from './logger.ts';
 
+const FAILED_TASK = { cluster: 'prod', taskId: 'a', kind: 'full', attempt: 1, retryInMs: 50 };
+
 function logged(log: (logger: Logger) => void, options: Partial<LoggerOptions> = {}): string {
   let text = '';
   const stream = { write: (line: string) => void (text += line) };
@@ -14,8 +16,15 @@ function logged(log: (logger: Logger) => void, options: Partial<LoggerOptions> =
 
 function routine(logger: Logger): void {
   logger.info('service-started', { service: 'uploader' });
-  logger.info('task-started', { cluster: 'prod', taskId: 'a', kind: 'full' });
-  logger.info('full-stored', { cluster: 'prod', key: 'k', revision: 4, bytes: 37_000 });
+  logger.info('task-started', { cluster: 'prod', taskId: 'a', kind: 'full', attempt: 1 });
+  logger.info('full-stored', {
+    cluster: 'prod',
+    key: 'k',
+    revision: 4,
+    compactRevision: 0,
+    bytes: 37_000,
+    compared: true,
+  });
 }
 
 test.each<[Language, string]>([
@@ -34,8 +43,8 @@ test.each([{ level: 'debug' }, { forPeople: undefined }, { pretty: false }] as c
 
 test('a warning keeps its facts, its error and the remedy', () => {
   const error = new EtcdOpsError('BUS_FAILED', { message: 'No answer', remedy: { en: 'Wait.', zh: '请等待。' } });
-  expect(logged((logger) => logger.warn('task-failed', { cluster: 'prod', taskId: 'a', kind: 'full', error }))).toBe(
-    'Warning: prod: Task failed (kind full)\n         No answer\n         do: Wait.\n',
+  expect(logged((logger) => logger.warn('task-failed', { ...FAILED_TASK, error }))).toBe(
+    'Warning: prod: Task failed (kind full, attempt 1, retryInMs 50)\n         No answer\n         do: Wait.\n',
   );
 });
 
@@ -44,8 +53,8 @@ test('a warning, its error and the remedy are in Chinese, with the name of the e
     message: { en: 'No answer', zh: '没有响应' },
     remedy: { en: 'Wait.', zh: '请等待。' },
   });
-  expect(logged((logger) => logger.warn('task-failed', { cluster: 'prod', error }), { forPeople: 'zh' })).toBe(
-    '警告：prod: 任务失败 [task-failed]\n         没有响应\n         处理：请等待。\n',
+  expect(logged((logger) => logger.warn('task-failed', { ...FAILED_TASK, error }), { forPeople: 'zh' })).toBe(
+    '警告：prod: 任务失败 [task-failed] (kind full, attempt 1, retryInMs 50)\n         没有响应\n         处理：请等待。\n',
   );
 });
 

@@ -43,6 +43,7 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
 
   write(['one', 'two', 'three'], ', sedule: x');
   await eventually(() => daemon.errors().includes('The clusters were not changed'));
+  expect(daemon.errors()).toMatch(/"problems":\["[^\n]*sedule/);
   expect(daemon.errors()).not.toContain('need a restart');
   write(['two', 'three'], '', 'restoreRoots: [restored]\n');
   daemon.child.kill('SIGHUP');

@@ -36,7 +36,7 @@ describe('log events of the services', () => {
     expect(new Set(names).size).toBe(names.length);
     const runbooks = files.filter(({ path }) => path.startsWith('docs/operations/'));
     const anchors = new Set(runbooks.flatMap((page) => [...anchorsOf(page)]));
-    for (const [name, [level, , meaning, runbook]] of EVENTS) {
+    for (const [name, [level, , , meaning, runbook]] of EVENTS) {
       expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/);
       if (level === 'warn') expect(meaning, name).toBeDefined();
       if (level === 'error' || level === 'fatal') expect(runbook, name).toBeDefined();

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { backoffMs, describeError, monotonicMs } from '@etcd-ops/core';
-import { retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
+import { retryDelayMs, type Clock, type LogFields, type Logger } from '@etcd-ops/service-kit';
 import type { Channel } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -178,18 +178,18 @@ export class ChannelQueue {
     logger.info('notified', this.#logFields(events));
   }
 
-  #logRetry(events: readonly NotifiedEvent[], facts: object): void {
+  #logRetry(events: readonly NotifiedEvent[], facts: { attempt: number; reason: string }): void {
     const { logger } = this.#options;
     logger.warn('notify-retried', { ...this.#logFields(events), ...facts });
   }
 
-  #logLoss(events: readonly NotifiedEvent[], facts: object): void {
+  #logLoss(events: readonly NotifiedEvent[], facts: { attempt: number; reason: string }): void {
     const { logger } = this.#options;
     const lost = events.map(({ id }) => id);
     logger.error('notify-dropped', { ...this.#logFields(events), ...facts, lost });
   }
 
-  #logFields(events: readonly NotifiedEvent[]): object {
+  #logFields(events: readonly NotifiedEvent[]): LogFields<'notified'> {
     return { channel: this.#name, notification: notificationId(events), happenings: events.length };
   }
 }

@@ -48,7 +48,7 @@ async function reload(path: string, cause: string, { daemon, logger, preset, nee
     logger.info('file-applied', { cause, ...changes });
   } catch (error) {
     const problems =
-      error instanceof UsageError ? error.problems.map(({ message }) => message) : [describeError(error)];
+      error instanceof UsageError ? error.problems.map(({ message }) => message.en) : [describeError(error)];
     logger.error('file-wrong', { cause, path, problems });
   }
 }

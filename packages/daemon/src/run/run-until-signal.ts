@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { exitProcess } from '@etcd-ops/core';
-import { listenForSignals, type Logger } from '@etcd-ops/service-kit';
+import { listenForSignals, type LogFields, type Logger } from '@etcd-ops/service-kit';
 import type { Daemon } from './start-daemon.ts';
 import type { RegisteredDaemon } from './daemon-register.ts';
 
@@ -17,7 +17,7 @@ export const ALONE: Beside = async (_daemon, _daemonAccess, run) => await run();
 export interface RunOptions {
   logger: Logger;
   /** Fields of the log line that reports the daemon as running. */
-  announce: object;
+  announce: Omit<LogFields<'backing-up'>, 'httpPort'>;
 }
 
 /** Runs a daemon until it ends or a signal shuts it down gracefully. A second signal forces the exit. Returns whether a signal arrived. */

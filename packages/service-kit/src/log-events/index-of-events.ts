@@ -1,6 +1,6 @@
 import { CAPTURE_EVENTS } from './capture-events.ts';
 import { MAINTENANCE_EVENTS } from './maintenance-events.ts';
-import type { LogEvents } from './log-event.ts';
+import type { FieldsOf, LogEvents } from './log-event.ts';
 import { MIRROR_EVENTS } from './mirror-events.ts';
 import { OPERATOR_EVENTS } from './operator-events.ts';
 import { PROCESS_EVENTS } from './process-events.ts';
@@ -20,10 +20,18 @@ const GROUPS = {
 /** All log events, grouped by service. docs/LOGS.md is generated from this table. */
 export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = GROUPS;
 
-type Group = keyof typeof GROUPS;
-export type LogEventName = { [G in Group]: keyof (typeof GROUPS)[G] }[Group];
+/** Turns the union `A | B` into the intersection `A & B`. */
+type AllOf<Union> = (Union extends unknown ? (one: Union) => void : never) extends (all: infer All) => void
+  ? All
+  : never;
 
-/** The `msg` of each event, by its name. */
-export const LOG_MESSAGES: ReadonlyMap<string, string> = new Map(
-  Object.values(LOG_EVENTS).flatMap((events) => Object.entries(events).map(([name, [, message]]) => [name, message])),
-);
+type Events = AllOf<(typeof GROUPS)[keyof typeof GROUPS]>;
+export type LogEventName = keyof Events;
+
+/** The fields that a call passes with an event. If the event is chosen at run time, the fields must satisfy each choice. */
+export type LogFields<Name extends LogEventName> = AllOf<Name extends unknown ? FieldsOf<Events[Name][2]> : never>;
+
+/** Returns the `msg` of an event. */
+export function logMessage(name: LogEventName): string | undefined {
+  return Object.values(LOG_EVENTS).find((events) => name in events)?.[name]?.[1];
+}

@@ -38,7 +38,7 @@ export function stateUser(store: StoreSpec, environment: Record<string, string>)
     store,
   });
   const repository = repositoryName(store, spec.name);
-  const logger = { info: vi.fn<Claim['logger']['info']>(), warn: vi.fn<Claim['logger']['warn']>() };
+  const logger = { info: vi.fn<(...call: unknown[]) => void>(), warn: vi.fn<(...call: unknown[]) => void>() };
   return {
     spec,
     logger,
