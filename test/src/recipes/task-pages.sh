@@ -17,7 +17,6 @@ await 'etcd-ops deleted | grep /config/'
 show moments 0 'etcd-ops history /config/limits --diff'
 show moments 0 'etcd-ops diff 33 latest --prefix /config/'
 show moments 0 'etcd-ops get --prefix /config/ --before-delete'
-show moments 0 'etcd-ops usage'
 show undelete 0 'etcd-ops undelete --prefix /config/ --yes'
 put_stored /orders/1 paid
 show monitoring 0 'etcd-ops status --cluster-name prod'
