@@ -2,7 +2,8 @@ import { clientUrlOf, ModelEtcd, type ModelMember } from '@etcd-ops/actions/memb
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import { expect, test } from 'vitest';
 import type { Operator } from '../operator.ts';
-import { APPROVAL, type EtcdTask } from '../resources/etcd-task.ts';
+import type { EtcdTask } from '../resources/etcd-task.ts';
+import { APPROVAL } from '../resources/task-plan.ts';
 import type { Metadata } from '../resources/fields.ts';
 import { reportLine } from '../restore/testing/volume-lines.ts';
 import { TaskRun } from '../tasks/task-run.ts';

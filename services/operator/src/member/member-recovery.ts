@@ -6,7 +6,7 @@ import {
   type MemberRecoveryContext,
   type MemberRecoveryPlan,
 } from '@etcd-ops/actions/recover';
-import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { PlannedMember } from '../resources/task-plan.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 
 /** How long one reconciliation waits for a learner to catch up. The next reconciliation continues to wait. */

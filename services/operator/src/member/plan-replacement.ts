@@ -1,7 +1,8 @@
 import { hasVote, votesNeeded } from '@etcd-ops/health/members';
 import type { MemberRecoveryPlan } from '@etcd-ops/actions/recover';
 import { taskCommand } from '../control/task-command.ts';
-import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
+import { statefulSetNameOf } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskPlan } from '../resources/task-plan.ts';
 import type { Metadata } from '../resources/fields.ts';
 import { MemberPods } from '../restore/member-pods.ts';
 import { etcdContainer, runningMembers } from '../restore/plan-members.ts';

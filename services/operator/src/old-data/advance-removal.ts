@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatBytes } from '@etcd-ops/texts';
-import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { PlannedMember } from '../resources/task-plan.ts';
 import { MemberPods } from '../restore/member-pods.ts';
 import { membersWithVolumes } from '../restore/plan-members.ts';
 import { findStatefulSet, sameStatefulSet } from '../restore/plan-restore.ts';

@@ -1,5 +1,5 @@
 import { formatBytes } from '@etcd-ops/texts';
-import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskPlan } from '../resources/task-plan.ts';
 import type { StatefulSet } from '../restore/stateful-set.ts';
 import type { JobsState } from '../restore/volume-jobs.ts';
 

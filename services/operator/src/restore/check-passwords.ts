@@ -2,7 +2,7 @@ import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
 import { isEtcdOpsError, parseObjectKey, readManifest, runAsPodJob, type PasswordMatch } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
-import type { TaskPlan } from '../resources/etcd-task.ts';
+import type { TaskPlan } from '../resources/task-plan.ts';
 import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { readIdentities, restoredRepository } from './source/restored-repository.ts';
 import { openReadOnly } from './source/source-access.ts';

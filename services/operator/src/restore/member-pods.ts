@@ -1,5 +1,5 @@
 import { isKubernetesError, type KubernetesApi } from '@etcd-ops/kubernetes/api';
-import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { PlannedMember } from '../resources/task-plan.ts';
 import { asSentence, isQuotaUsedUp, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { corePath, statefulSetPath, type Pod, type StatefulSet } from './stateful-set.ts';
 

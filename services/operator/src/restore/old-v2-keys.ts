@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { fetchV2Names } from '@etcd-ops/actions/recover';
 import { v2Warning } from '@etcd-ops/actions/restore';
-import type { TaskPlan } from '../resources/etcd-task.ts';
+import type { TaskPlan } from '../resources/task-plan.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 
 /** Lists the v2 keys of an etcd that runs with --enable-v2. Returns undefined if it has none, and an empty list if they cannot be read. */

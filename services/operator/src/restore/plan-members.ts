@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { describeError, parseInitialCluster } from '@etcd-ops/core';
-import type { PlannedMember, TaskSpec, VolumeLocation, VolumeOptions } from '../resources/etcd-task.ts';
+import type { TaskSpec, VolumeOptions } from '../resources/etcd-task.ts';
+import type { PlannedMember, VolumeLocation } from '../resources/task-plan.ts';
 import { TaskFailure } from '../tasks/task-run.ts';
 import { EtcdFlags, UNRESOLVED, type Pod, type Setting } from './etcd-flags.ts';
 import { isOrdered } from './member-pods.ts';

@@ -1,7 +1,8 @@
 import { isEtcdOpsError, runAsPodJob } from '@etcd-ops/core';
 import { describeFreshness } from '@etcd-ops/texts';
 import { describeThrown } from '../control/conditions.ts';
-import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
+import { statefulSetNameOf } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskPlan } from '../resources/task-plan.ts';
 import {
   allowOlderField,
   momentFields,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { PlannedMember } from '../resources/task-plan.ts';
 import { judgeTarget, type Target } from './restore-target.ts';
 import type { Pod, StatefulSet } from './stateful-set.ts';
 

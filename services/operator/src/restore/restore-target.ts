@@ -1,6 +1,6 @@
 import type { EtcdFacts } from '@etcd-ops/bus';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
-import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskPlan } from '../resources/task-plan.ts';
 import { corePath, type Pod, type Service, type StatefulSet } from './stateful-set.ts';
 
 /** Matches `[<pod>.]<service>.<namespace>`: the part of a host name before `.svc`, or a short name that relies on search domains. */

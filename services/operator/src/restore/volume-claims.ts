@@ -1,4 +1,4 @@
-import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { PlannedMember } from '../resources/task-plan.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 import { bytesOfQuantity, corePath } from './stateful-set.ts';
 

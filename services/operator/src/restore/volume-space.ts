@@ -8,7 +8,8 @@
 import { WAL_FILE_BYTES } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
 import { taskCommand } from '../control/task-command.ts';
-import { statefulSetNameOf, volumeOptionsOf, type PlannedMember } from '../resources/etcd-task.ts';
+import { statefulSetNameOf, volumeOptionsOf } from '../resources/etcd-task.ts';
+import type { PlannedMember } from '../resources/task-plan.ts';
 import { TaskFailure, type TaskRun } from '../tasks/task-run.ts';
 import { directoriesOf, neededSpace, WRITTEN, type NewDatabase } from '../volume-job/needed-space.ts';
 import { MemberPods } from './member-pods.ts';

@@ -5,15 +5,8 @@ import type { Surface } from '@etcd-ops/core';
 import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';
 import { resourceSurface } from '../control/field-names.ts';
 import type { Operator } from '../operator.ts';
-import {
-  APPROVAL,
-  TASK_TYPES,
-  TASKS,
-  type EtcdTask,
-  type TaskPlan,
-  type TaskStatus,
-  type TaskType,
-} from '../resources/etcd-task.ts';
+import { TASK_TYPES, TASKS, type EtcdTask, type TaskStatus, type TaskType } from '../resources/etcd-task.ts';
+import { APPROVAL, type TaskPlan } from '../resources/task-plan.ts';
 import { GROUP, pathOf } from '../resources/fields.ts';
 import { withTypedZone } from './typed-zone.ts';
 

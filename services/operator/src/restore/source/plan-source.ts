@@ -21,7 +21,8 @@ import {
 import { formatSpan } from '@etcd-ops/texts';
 import { storeIdentity } from '../../backups/store-of.ts';
 import { timeOf } from '../../control/conditions.ts';
-import type { Moment, TaskPlan } from '../../resources/etcd-task.ts';
+import type { Moment } from '../../resources/etcd-task.ts';
+import type { TaskPlan } from '../../resources/task-plan.ts';
 import { allowOlderField, chosenState, planWantedState, requirePin } from '../../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
 import { readIdentities, restoredRepository } from './restored-repository.ts';

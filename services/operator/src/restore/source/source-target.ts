@@ -5,7 +5,7 @@ import { isEtcdOpsError, objectLocation } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
 import { describeThrown } from '../../control/conditions.ts';
 import { taskCommand } from '../../control/task-command.ts';
-import type { TaskPlan } from '../../resources/etcd-task.ts';
+import type { TaskPlan } from '../../resources/task-plan.ts';
 import { planDespiteLoss, storeWaitingChanges } from '../../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../../tasks/task-run.ts';
 import { judgeTarget, type Target } from '../restore-target.ts';
