@@ -121,6 +121,7 @@ export { assessDamage } from './backups/found-damage.ts';
 export type { LastStored } from './backups/last-stored.ts';
 export { newestSeen } from './backups/newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';
+export { isCausedByRecovery } from './recovery/unfinished-recovery.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { credibleAgeMs, judgeRepository, type LiveHead, type RepositoryContext } from './backups/judge-repository.ts';
 export { copyLimitMs, DELETION_ALARM_MS, RENEWAL_MS, type AgeLimits } from './health-limits.ts';

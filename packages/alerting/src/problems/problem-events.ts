@@ -1,4 +1,4 @@
-import { describeClusters, describeProblem } from '@etcd-ops/health';
+import { describeClusters, describeProblem, isCausedByRecovery, OUTAGE_IDS } from '@etcd-ops/health';
 import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
 import { formatTime, type Language, withCommandPrefix } from '@etcd-ops/texts';
 import { TEXT_LENGTH_MAX, renderProblem, type Wording } from '../notify/wording.ts';
@@ -30,6 +30,7 @@ export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAler
     id,
     message: message.slice(0, MESSAGE_LENGTH_MAX),
     command,
+    ...(OUTAGE_IDS.includes(id) && { isOfRecovery: isCausedByRecovery(problem) }),
     manual,
     ...scope,
     beganAt: new Date(flappingSinceMs ?? firstMs).toISOString(),

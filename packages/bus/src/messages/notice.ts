@@ -21,6 +21,8 @@ export const noticeSchema = z.object({
   severity: z.enum(['critical', 'warning']),
   message: z.string(),
   command: z.array(z.string()),
+  /** For an outage of etcd, whether an unfinished recovery has caused it. Version 0.11 does not write it. */
+  isOfRecovery: z.boolean().exactOptional(),
   /** The path and anchor of the manual's section on this problem. */
   manual: z.string(),
   /** The things that the problem affected when the alert was sent, such as the names of etcd members. */

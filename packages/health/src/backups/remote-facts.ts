@@ -24,8 +24,7 @@ export async function readRemoteFacts(
   const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, storeMs));
   const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
   const outage = firing.find((alert) => OUTAGE_IDS.includes(alert.id) && !isEtcdBack(alert, writers));
-  // An alert that advises `--resume` is about an unfinished recovery.
-  const isOfRecovery = outage?.command.includes('--resume') === true;
+  const isOfRecovery = outage?.isOfRecovery === true;
   const alertedOutage = outage && {
     since: outage.beganAt,
     isOfRecovery,
@@ -43,11 +42,11 @@ export async function readRemoteFacts(
  * Returns whether a writer record shows that etcd has responded since an outage alert was raised. A firing alert does not prove
  * that etcd is still down, because the alert is never resolved if the daemon stopped soon after the outage.
  */
-function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
+function isEtcdBack({ beganAt, isOfRecovery }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
   const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + TOLERANCE_MS;
-  // An alert that advises `--resume` is about an unfinished recovery, and is never dismissed here.
-  return !command.includes('--resume') && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
+  // etcd may respond between the steps of a recovery, so the alert of an unfinished recovery is never dismissed here.
+  return isOfRecovery !== true && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
 }
 
 /**
@@ -63,9 +62,14 @@ async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<Lo
     const { notices } = noticesSchema.parse(
       JSON.parse(String(await store.get(newest, { bytesMax: NOTICES_BYTES_MAX }))),
     );
-    return notices.filter(({ endedAt }) => endedAt === undefined);
+    return notices.filter(({ endedAt }) => endedAt === undefined).map(withFactsOfOlderAlert);
   } catch {
     // A log that cannot be read counts as empty.
     return [];
   }
+}
+
+/** Completes an alert that version 0.11 has written. It has no `isOfRecovery`, but only the advice for a recovery has `--resume`. */
+function withFactsOfOlderAlert(alert: LoggedAlert): LoggedAlert {
+  return { isOfRecovery: alert.command.includes('--resume'), ...alert };
 }

@@ -73,3 +73,9 @@ export function withRecovery(problems: readonly HealthProblem[], recovery: Recov
     isCaused(one) ? ({ ...one, facts: { ...one.facts, recovery } } as HealthProblem) : one,
   );
 }
+
+/** Returns whether an unfinished recovery has caused an outage, as `withRecovery` or the alert of another daemon says. */
+export function isCausedByRecovery(outage: HealthProblem): boolean {
+  if (outage.id === 'quorum-unknown' && outage.facts.alerted?.isOfRecovery === true) return true;
+  return 'recovery' in outage.facts && outage.facts.recovery !== undefined;
+}
