@@ -1,5 +1,4 @@
-import { fakeDisk, ManualClock } from '@etcd-ops/core/testing';
-import { Handover, WriterPoll } from '@etcd-ops/writer';
+import { fakeDisk } from '@etcd-ops/core/testing';
 import { storedSite } from '@etcd-ops/writer/testing';
 import { expect, test } from 'vitest';
 import { findDiskLack, findLack } from './find-lack.ts';
@@ -14,9 +13,7 @@ test.for([
     await using site = await storedSite();
     using _disk = fakeDisk(() => freeMib * 2 ** 20);
     expect(await findDiskLack('/')).toBe(expected);
-    const writers = new WriterPoll('test', async () => site.repository.store, new ManualClock());
-    const handover = new Handover({ cluster: site.spec, stateDir: '/', writers, signal }, findLack);
-    const lack = (isWatching: boolean) => handover.findSuccessor({ isWatching }).then(() => handover.lack);
+    const lack = (isWatching: boolean) => findLack({ cluster: site.spec, stateDir: '/', signal }, isWatching);
     expect(`${await lack(true)} ${await lack(false)}`).toBe(ofHost);
   },
 );

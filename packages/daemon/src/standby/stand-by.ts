@@ -10,12 +10,15 @@ import {
   systemClock,
 } from '@etcd-ops/core';
 import { createMetrics, startHealthServer, type ServiceHealth } from '@etcd-ops/service-kit';
-import { Handover, nextRole, RivalWatch, type Role, type Situation } from '@etcd-ops/writer';
+import { Handover, nextRole, RivalWatch, type Lack, type Role, type Situation } from '@etcd-ops/writer';
 import { Candidate, failingHealth, STARTING, type CandidateOptions } from './candidate.ts';
 import { recallWriterId, saveWriterId } from './writer-id.ts';
 import type { Daemon, DaemonOptions } from '../run/start-daemon.ts';
 import { retryWhileFenceUnreadable } from '../run/unreadable-fence.ts';
 import { findLack } from './find-lack.ts';
+
+/** A running daemon's situation. `lack` is the reason for handing over to the successor. */
+type Observed = Situation & { lack?: Lack | undefined };
 
 export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
   http: { host: string; port: number };
@@ -152,19 +155,19 @@ async function runDaemon(
     if (state.own !== state.saved) await saveWriterId(stateDir, state.own);
     state.saved = state.own;
   };
-  const observeAsActive = async (): Promise<Situation> => {
+  const observeAsActive = async (): Promise<Observed> => {
     const rival = state.own === '' ? undefined : await rivals.find(state.own, storeTimeout());
     const successor = rival === undefined ? await handover.findSuccessor(daemon) : undefined;
     // Before handing over, check that the store accepts writes. If it does not, no standby could become active.
     if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, storeTimeout());
-    return { rival, successor };
+    return { rival, successor: successor?.host, lack: successor?.lack };
   };
   const poll = async (): Promise<void> => {
     // The role `standby` means that the daemon is already stopping.
     if (state.role === 'standby') return;
     // Ignore write errors, because a full disk must not prevent this daemon from handing over.
     await noteWriterId().catch(() => undefined);
-    const situation = state.isPaused ? await candidate.observe(state.role) : await observeAsActive();
+    const situation: Observed = state.isPaused ? await candidate.observe(state.role) : await observeAsActive();
     const role = nextRole(state.role, situation);
     if (role === state.role || signal.aborted) return;
     state.role = role;
@@ -173,10 +176,10 @@ async function runDaemon(
       return logTakeover(term);
     }
     // The new role is `standby`: this daemon hands over to a successor, or steps down for a rival.
-    const { rival, successor } = situation;
+    const { rival, successor, lack } = situation;
     state.hasYielded = !state.isPaused && successor !== undefined;
     if (state.hasYielded) {
-      logger.warn('yielding', { cluster: cluster.name, host: successor, lacks: handover.lack });
+      logger.warn('yielding', { cluster: cluster.name, host: successor, lacks: lack });
     } else if (rival !== undefined) {
       logger.warn('stepping-down', { cluster: cluster.name, host: rival });
     }

@@ -46,7 +46,9 @@ test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; 
     clock.skip(10_000);
     if (poll.endsWith('+')) await renew();
     lack = /disk|reserve|etcd/.exec(poll)?.[0] as Lack | undefined;
-    outcomes.push((await handover.findSuccessor({ isWatching: false })) === undefined ? 'stays' : 'yields');
+    const successor = await handover.findSuccessor({ isWatching: false });
+    expect([undefined, { host: 'cp2', lack }]).toContainEqual(successor);
+    outcomes.push(successor === undefined ? 'stays' : 'yields');
   }
   expect(outcomes.join(' ')).toBe(expected);
   if (!outcomes.includes('yields')) return;

@@ -17,6 +17,7 @@ export interface HandoverHost {
  */
 export type Lack = 'disk' | 'reserve' | 'etcd';
 
+type Standby = Awaited<ReturnType<typeof readStandbys>>[number];
 type FindLack = (host: HandoverHost, isWatching: boolean) => Promise<Lack | undefined>;
 
 const TIMEOUT_MS = 5_000;
@@ -32,15 +33,13 @@ const FRESH_SHARE = 0.4;
  * while all hosts have the same fault.
  */
 export class Handover {
-  /** What kept this host from capturing at the last poll. */
-  lack: Lack | undefined;
   readonly #options: HandoverHost & { writers: WriterPoll };
   readonly #findLack: FindLack;
   /**
-   * When this host became unable to capture changes, by the store's clock. The estimate is the modification time of the newest standby
-   * record that was in the store when the fault was noticed.
+   * The fault that the previous call of `findSuccessor` found. `sinceMs` is when this host became unable to capture changes, by the store's
+   * clock. The estimate is the modification time of the newest standby record that was in the store when a fault was first noticed.
    */
-  #faultSinceMs: number | undefined;
+  #previousFault: { lack: Lack; sinceMs: number } | undefined;
 
   constructor(options: HandoverHost & { writers: WriterPoll }, find: FindLack) {
     this.#options = options;
@@ -52,40 +51,46 @@ export class Handover {
    * than the reserved disk space, it counts as less suited only if it has already handed over the active role once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
-    const [capable] = await this.#readCapableStandbys(/* isWatching */ false);
-    return this.lack === 'reserve' && !hasYielded ? undefined : capable?.host;
+    const lack = await this.#findLack(this.#options, /* isWatching */ false);
+    if (lack === undefined || (lack === 'reserve' && !hasYielded)) return undefined;
+    return (await this.#readStandbys()).find((standby) => this.#isBetterOff(standby, lack))?.host;
   }
 
   /**
-   * Returns the standby to which the active daemon should hand over. A handover requires that the active daemon has had the same fault in
-   * two polls. If the fault is an unreachable etcd, etcd may be down for all hosts. In that case, the standby must also have reported,
-   * after the fault began, that it can capture changes.
+   * Polls for the standby to which the active daemon should hand over, and returns it with the reason. A handover requires that the active
+   * daemon has had the same fault in two polls. If the fault is an unreachable etcd, etcd may be down for all hosts. In that case, the
+   * standby must also have reported, after the fault began, that it can capture changes.
    */
-  async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
-    const [sinceMs, previousLack] = [this.#faultSinceMs, this.lack];
-    const capable = await this.#readCapableStandbys(isWatching);
-    if (sinceMs === undefined || this.lack !== previousLack) return undefined;
-    return capable.find(({ modifiedAtMs }) => this.lack !== 'etcd' || modifiedAtMs > sinceMs)?.host;
+  async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<{ host: string; lack: Lack } | undefined> {
+    const lack = await this.#findLack(this.#options, isWatching);
+    if (lack === undefined) {
+      this.#previousFault = undefined;
+      return undefined;
+    }
+    const standbys = await this.#readStandbys();
+    const previous = this.#previousFault;
+    const sinceMs = previous?.sinceMs ?? Math.max(0, ...standbys.map(({ modifiedAtMs }) => modifiedAtMs));
+    this.#previousFault = { lack, sinceMs };
+    if (lack !== previous?.lack) return undefined;
+    const successor = standbys.find(
+      (standby) => this.#isBetterOff(standby, lack) && (lack !== 'etcd' || standby.modifiedAtMs > sinceMs),
+    );
+    return successor && { host: successor.host, lack };
   }
 
-  /** Tests this host, and updates `lack`. If it has a fault, returns the other standbys that have recently reported being better off. */
-  async #readCapableStandbys(isWatching: boolean): Promise<{ host: string; modifiedAtMs: number }[]> {
+  async #readStandbys(): Promise<Standby[]> {
     const { cluster, writers } = this.#options;
-    this.lack = await this.#findLack(this.#options, isWatching);
-    if (this.lack === undefined) {
-      this.#faultSinceMs = undefined;
-      return [];
-    }
     const signal = AbortSignal.any([this.#options.signal, responseTimeout(TIMEOUT_MS)]);
-    const records = await readStandbys(await writers.openStore(), cluster.name, { signal });
-    this.#faultSinceMs ??= Math.max(0, ...records.map(({ modifiedAtMs }) => modifiedAtMs));
-    return records.filter(
-      ({ host, canCapture, isInReserve, modifiedAtMs, ttlMs }) =>
-        host !== hostname() &&
-        canCapture === true &&
-        // A standby that is short of disk space too is no better.
-        !(isInReserve === true && this.lack === 'reserve') &&
-        writers.storeNowMs - modifiedAtMs < FRESH_SHARE * ttlMs,
+    return await readStandbys(await writers.openStore(), cluster.name, { signal });
+  }
+
+  /** Returns whether another host has recently reported that it can capture changes, and does not share this host's `lack`. */
+  #isBetterOff({ host, canCapture, isInReserve, modifiedAtMs, ttlMs }: Standby, lack: Lack): boolean {
+    return (
+      host !== hostname() &&
+      canCapture === true &&
+      !(isInReserve === true && lack === 'reserve') &&
+      this.#options.writers.storeNowMs - modifiedAtMs < FRESH_SHARE * ttlMs
     );
   }
 }
