@@ -44,19 +44,40 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       history: wantedHistoryOf(options),
       allowOlder: options.allowOlder,
     };
-    // The user runs this command twice. In the first run, the plan's `kind` is `stop-first`, because the old members must be stopped. If
-    // `kind` is `here`, the data directories are restored on this machine.
     await using plan = await withProgress(options.progress, (onRestoreProgress) =>
       planQuorumRecovery(request, { ...context, onRestoreProgress }),
     );
     for (const note of plan.notes) say(note);
-    if (options.plan || plan.kind === 'stop-first') checkStartFiles(plan, options);
-    if (!options.plan) return await confirmAndApply(plan, context, options);
-    // `forecast` describes a restore on this machine, and `onHosts` one by the restorer services on the members' hosts.
-    const { forecast, onHosts } = await previewQuorumRecovery(plan, context);
-    if (forecast !== undefined && plan.kind === 'here') emitPlan(forecast, plan.directories, options);
-    if (onHosts !== undefined) emitRemoteRestore(onHosts, options);
+    await (options.plan ? showPlan(plan, context, options) : runStep(plan, context, options));
   });
+}
+
+async function showPlan(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<void> {
+  checkStartFiles(plan, options);
+  // `forecast` describes a restore on this machine, and `onHosts` one by the restorer services on the members' hosts.
+  const { forecast, onHosts } = await previewQuorumRecovery(plan, context);
+  if (forecast !== undefined && plan.kind === 'here') emitPlan(forecast, plan.directories, options);
+  if (onHosts !== undefined) emitRemoteRestore(onHosts, options);
+}
+
+async function runStep(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<void> {
+  switch (plan.kind) {
+    // The first run: old members may still be running. Applying the plan backs up their last state, and throws the request to stop them.
+    case 'stop-first':
+      checkStartFiles(plan, options);
+      return await apply(plan, context, options);
+    // The second run restores the data, either on this machine or on the members' hosts.
+    case 'here':
+      return await restoreHere(plan, context, options);
+    case 'on-hosts':
+      await confirmNewCluster(plan.members, options);
+      return await apply(plan, context, options, async ({ onHosts }) => {
+        if (onHosts !== undefined) emitRemoteRestore(onHosts, options);
+      });
+    // A resumed run whose data is already restored only waits for the members.
+    case 'compare':
+      return await apply(plan, context, options);
+  }
 }
 
 /**
@@ -77,7 +98,11 @@ function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig 
   for (const note of assumptionNotes(start!)) say(note);
 }
 
-async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<void> {
+async function restoreHere(
+  plan: QuorumPlan & { kind: 'here' },
+  context: QuorumContext,
+  options: RecoverOptions,
+): Promise<void> {
   // The TLS options are dropped, because they contain the certificates of this client, not those of the members.
   const { cacert: _, cert: __, key: ___, clientUrls = plan.newMembers?.clientUrls, output, ...others } = options;
   const fileFlags = {
@@ -85,30 +110,40 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
     ...others,
     ...(clientUrls && { clientUrls: clientUrls.join(',') }),
   };
-  const starts = plan.kind === 'here' ? await planMemberStarts(plan.directories, plan.restore, fileFlags, plan) : [];
-  if (plan.kind === 'here' && !options.yes) sayWarnings(plan.restore.plan.warnings);
-  // Only a plan that creates a new cluster has `members`, and needs confirmation.
-  if ('members' in plan) {
-    const names = plan.members.map(({ name }) => name);
-    const what = {
-      en: `A new cluster will be created with the members ${names.join(', ')}. All old members must stay stopped, or they could form a second cluster.`,
-      zh: `将以 ${names.join('、')} 组成新集群。所有旧成员必须保持停止：它们一旦恢复运行，就可能组成第二个集群。`,
-    };
-    await confirm({ what, yes: options.yes });
-  }
-  const { compared } = await withProgress(options.progress, (onRestoreProgress, line) =>
+  const starts = await planMemberStarts(plan.directories, plan.restore, fileFlags, plan);
+  if (!options.yes) sayWarnings(plan.restore.plan.warnings);
+  await confirmNewCluster(plan.members, options);
+  // `finished` is the saved result of an interrupted restore that this run completed.
+  await apply(plan, context, options, async ({ report, finished }) => {
+    const startFiles = starts.length === 0 ? [] : await writeFiles(starts, fileFlags);
+    if (finished !== undefined) emitFinished(finished, startFiles, output);
+    if (report !== undefined) emitReport(report, plan.restore, { startFiles, output, verbose: options.verbose });
+  });
+}
+
+async function confirmNewCluster(members: readonly { name: string }[], { yes }: RecoverOptions): Promise<void> {
+  const names = members.map(({ name }) => name);
+  const what = {
+    en: `A new cluster will be created with the members ${names.join(', ')}. All old members must stay stopped, or they could form a second cluster.`,
+    zh: `将以 ${names.join('、')} 组成新集群。所有旧成员必须保持停止：它们一旦恢复运行，就可能组成第二个集群。`,
+  };
+  await confirm({ what, yes });
+}
+
+/** Applies a plan with a progress line. `onMade` is called once the data directories exist, before the members are awaited. */
+async function apply(
+  plan: QuorumPlan,
+  context: QuorumContext,
+  { progress, output }: RecoverOptions,
+  onMade?: Parameters<typeof applyQuorumRecovery>[1]['onMade'],
+): Promise<void> {
+  const { compared } = await withProgress(progress, (onRestoreProgress, line) =>
     applyQuorumRecovery(plan, {
       ...context,
       onRestoreProgress,
-      // This is called once the data directories exist. `finished` is the saved result of an interrupted restore that this run completed.
-      async onMade({ onHosts, report, finished }) {
+      async onMade(made) {
         line.clear();
-        const startFiles = starts.length === 0 ? [] : await writeFiles(starts, fileFlags);
-        if (onHosts !== undefined) emitRemoteRestore(onHosts, options);
-        if (finished !== undefined) emitFinished(finished, startFiles, output);
-        if (report !== undefined && plan.kind === 'here') {
-          emitReport(report, plan.restore, { startFiles, output, verbose: options.verbose });
-        }
+        await onMade?.(made);
       },
     }),
   );
