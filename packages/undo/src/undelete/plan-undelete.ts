@@ -206,7 +206,7 @@ class Planner {
     if ('reason' in definition) return definition;
     if (isBeingDeleted(saved.stored)) return { reason: 'deleted-then' };
     const sealing = chooseSealing(saved, evidence, options);
-    if (sealing === undefined) return { reason: 'encryption-key', detail: encryptionOf(saved.value) };
+    if (sealing === 'refused') return { reason: 'encryption-key', detail: encryptionOf(saved.value) };
     const { accept } = options;
     const risk = firstRisk(saved, { evidence, accept, versions: definition.versions });
     if (risk !== undefined) return risk;
