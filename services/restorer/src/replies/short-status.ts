@@ -39,6 +39,11 @@ export async function readShortStatus(
   return { verdict, hint, lines: lines.slice(first, first + limit), ...(next !== undefined && { next }) };
 }
 
+/**
+ * Reads all pages of the fleet's reports. The reports come from a cache, which would hide a repository that has just been lost. `confirm`
+ * therefore checks the stores first: that of the named cluster, or with `true` those whose cache entries are oldest. Only the first page
+ * asks for it, because the later pages use the same listing.
+ */
 async function readReports(readFleet: ReadFleet, cluster: string | undefined): Promise<FleetFacts> {
   let page = await readFleet({ confirm: cluster ?? true });
   const clusters = [...page.clusters];
