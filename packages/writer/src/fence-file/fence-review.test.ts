@@ -30,55 +30,92 @@ interface Scene {
   dispute?: { host?: string; timeline?: number; isChosen?: true };
 }
 
+/** What the review leaves behind. A flag that is absent must be false. */
+interface Outcome {
+  /** Why this host stays fenced. */
+  fence: 'none' | 'dispute' | Fencing['reason'];
+  disputesTimeline?: number;
+  /** The repository has the pin that names the host which timeline 2 displaced. */
+  isPinned?: boolean;
+  /** The state directory no longer records what this host has written. */
+  hasForgottenWrites?: boolean;
+  /** The state directory is marked as older than the repository. */
+  isStateOutdated?: boolean;
+  /** A third timeline has begun. */
+  hasNewTimeline?: boolean;
+}
+
+const NO_FLAGS = { isPinned: false, hasForgottenWrites: false, isStateOutdated: false, hasNewTimeline: false };
+
 const DISPUTING: Scene = { fencing: { disputes: 2 }, dispute: {} };
 const CHOSEN: Scene = { ...DISPUTING, dispute: { isChosen: true } };
 const CLONE: Scene = { end: { rows: 'same' }, rival: { endpoints: ['localhost:1'] } };
 const TWIN = { host: hostname(), writer: '1'.repeat(16) };
 
-test.for<[string, string, Scene]>([
-  ['a replaced etcd', 'free', { end: { clusterId: '9' } }],
-  ['an original that may be rebooting', 'cloned', { ...CLONE, silentMs: 899_000 }],
-  ['an original that stays away', 'free', { ...CLONE, silentMs: 901_000 }],
+test.for<[string, Outcome, Scene]>([
+  ['a replaced etcd', { fence: 'none' }, { end: { clusterId: '9' } }],
+  ['an original that may be rebooting', { fence: 'cloned' }, { ...CLONE, silentMs: 899_000 }],
+  ['an original that stays away', { fence: 'none' }, { ...CLONE, silentMs: 901_000 }],
   [
     'a choice against this history',
-    'cloned, pinned',
+    { fence: 'cloned', isPinned: true },
     { ...CLONE, silentMs: 901_000, dispute: { host: 'x', isChosen: true } },
   ],
-  ['an unproven fence', 'free', { ...CLONE, fencing: { isProven: false } }],
-  ['an unproven fence beside other rows', 'cloned', { fencing: { isProven: false }, wroteAs: 'original' }],
-  ['a divergence that has ended', 'free', { ...CLONE, fencing: { reason: 'diverged' } }],
+  ['an unproven fence', { fence: 'none' }, { ...CLONE, fencing: { isProven: false } }],
+  ['an unproven fence beside other rows', { fence: 'cloned' }, { fencing: { isProven: false }, wroteAs: 'original' }],
+  ['a divergence that has ended', { fence: 'none' }, { ...CLONE, fencing: { reason: 'diverged' } }],
   [
     'a divergence that cannot be checked',
-    'diverged',
+    { fence: 'diverged' },
     { fencing: { reason: 'diverged' }, end: { rows: 'unknown' }, silentMs: 901_000 },
   ],
-  ['a divergence while etcd is down', 'diverged', { fencing: { reason: 'diverged' }, isEtcdDown: true }],
-  ['a dispute while etcd is down', 'disputing 2, pinned', { ...DISPUTING, isEtcdDown: true }],
-  ['a briefly silent writer of a remote etcd', 'cloned', { end: { rows: 'same' }, silentMs: 119_000 }],
-  ['a lost writer of a remote etcd', 'free', { end: { rows: 'same' }, silentMs: 121_000 }],
-  ['a displaced host', 'disputing 2, pinned', {}],
-  ['rows that cannot be compared', 'cloned', { end: { rows: 'unknown' } }],
-  ['a renamed clone', 'cloned', { wroteAs: 'original' }],
-  ['a twin on the same timeline', 'cloned', { rival: { ...TWIN, timeline: 1 } }],
-  ['a twin on a later timeline', 'disputing 2, pinned', { rival: TWIN }],
-  ['its own interrupted dispute', 'disputing 2, pinned', { dispute: {} }],
-  ['the dispute of a third host', 'cloned, pinned', { dispute: { host: 'x' } }],
-  ['an earlier defeat', 'cloned, forgot', { dispute: { host: 'x', timeline: 1, isChosen: true } }],
-  ['an earlier defeat without proof', 'cloned', { end: { rows: 'unknown' }, dispute: { timeline: 1, isChosen: true } }],
-  ['a choice on its own timeline', 'disputing 1', { end: { timeline: 1 }, dispute: { timeline: 1, isChosen: true } }],
-  ['an open dispute with a dead rival', 'disputing 2, pinned', { ...DISPUTING, rival: { state: 'ended' } }],
-  ['a dispute with a replaced etcd', 'free, pinned', { ...DISPUTING, end: { clusterId: '9' } }],
-  ['a dispute about equal rows', 'cloned', { ...DISPUTING, end: { rows: 'same' } }],
-  ['a dispute about an ended timeline', 'cloned', { ...DISPUTING, end: { timeline: 3 } }],
-  ['a defeat', 'diverged, forgot', { fencing: { disputes: 2 } }],
-  ['a victory over a running rival', 'disputing 2, pinned', CHOSEN],
-  ['a victory', 'free, pinned, outdated', { ...CHOSEN, rival: { state: 'ended' } }],
+  ['a divergence while etcd is down', { fence: 'diverged' }, { fencing: { reason: 'diverged' }, isEtcdDown: true }],
+  [
+    'a dispute while etcd is down',
+    { fence: 'dispute', disputesTimeline: 2, isPinned: true },
+    { ...DISPUTING, isEtcdDown: true },
+  ],
+  ['a briefly silent writer of a remote etcd', { fence: 'cloned' }, { end: { rows: 'same' }, silentMs: 119_000 }],
+  ['a lost writer of a remote etcd', { fence: 'none' }, { end: { rows: 'same' }, silentMs: 121_000 }],
+  ['a displaced host', { fence: 'dispute', disputesTimeline: 2, isPinned: true }, {}],
+  ['rows that cannot be compared', { fence: 'cloned' }, { end: { rows: 'unknown' } }],
+  ['a renamed clone', { fence: 'cloned' }, { wroteAs: 'original' }],
+  ['a twin on the same timeline', { fence: 'cloned' }, { rival: { ...TWIN, timeline: 1 } }],
+  ['a twin on a later timeline', { fence: 'dispute', disputesTimeline: 2, isPinned: true }, { rival: TWIN }],
+  ['its own interrupted dispute', { fence: 'dispute', disputesTimeline: 2, isPinned: true }, { dispute: {} }],
+  ['the dispute of a third host', { fence: 'cloned', isPinned: true }, { dispute: { host: 'x' } }],
+  [
+    'an earlier defeat',
+    { fence: 'cloned', hasForgottenWrites: true },
+    { dispute: { host: 'x', timeline: 1, isChosen: true } },
+  ],
+  [
+    'an earlier defeat without proof',
+    { fence: 'cloned' },
+    { end: { rows: 'unknown' }, dispute: { timeline: 1, isChosen: true } },
+  ],
+  [
+    'a choice on its own timeline',
+    { fence: 'dispute', disputesTimeline: 1 },
+    { end: { timeline: 1 }, dispute: { timeline: 1, isChosen: true } },
+  ],
+  [
+    'an open dispute with a dead rival',
+    { fence: 'dispute', disputesTimeline: 2, isPinned: true },
+    { ...DISPUTING, rival: { state: 'ended' } },
+  ],
+  ['a dispute with a replaced etcd', { fence: 'none', isPinned: true }, { ...DISPUTING, end: { clusterId: '9' } }],
+  ['a dispute about equal rows', { fence: 'cloned' }, { ...DISPUTING, end: { rows: 'same' } }],
+  ['a dispute about an ended timeline', { fence: 'cloned' }, { ...DISPUTING, end: { timeline: 3 } }],
+  ['a defeat', { fence: 'diverged', hasForgottenWrites: true }, { fencing: { disputes: 2 } }],
+  ['a victory over a running rival', { fence: 'dispute', disputesTimeline: 2, isPinned: true }, CHOSEN],
+  ['a victory', { fence: 'none', isPinned: true, isStateOutdated: true }, { ...CHOSEN, rival: { state: 'ended' } }],
   [
     'a victory after a compaction',
-    'free, pinned, outdated, forked',
+    { fence: 'none', isPinned: true, isStateOutdated: true, hasNewTimeline: true },
     { ...CHOSEN, rival: { state: 'ended' }, end: { rows: 'unknown' } },
   ],
-])('the review of %s leaves: %s', async ([, expected, scene]) => {
+])('the review of %s leaves %j', async ([, expected, scene]) => {
   await using site = await storedSite();
   const { repository, files } = site;
   const { store } = repository;
@@ -108,16 +145,16 @@ test.for<[string, string, Scene]>([
 
   await reviewFence(fencing, { store, cluster: 'test', files, end: scene.isEtcdDown ? undefined : end, nowMs });
 
-  const { reason = 'free', disputes } = (await files.readFencing()) ?? {};
+  const { reason = 'none', disputes } = (await files.readFencing()) ?? {};
   const state = (await files.readState())!;
-  const found = [
-    disputes === undefined ? reason : `disputing ${disputes}`,
-    (await readDisplacedHost(store, 'test', 2)) && 'pinned',
-    state.wrote === undefined && 'forgot',
-    state.isOutdated === true && 'outdated',
-    (await repository.inventory()).timelines.length > 2 && 'forked',
-  ];
-  expect(found.filter(Boolean).join(', ')).toBe(expected);
+  expect({
+    fence: disputes === undefined ? reason : 'dispute',
+    disputesTimeline: disputes,
+    isPinned: (await readDisplacedHost(store, 'test', 2)) !== undefined,
+    hasForgottenWrites: state.wrote === undefined,
+    isStateOutdated: state.isOutdated === true,
+    hasNewTimeline: (await repository.inventory()).timelines.length > 2,
+  }).toEqual({ ...NO_FLAGS, ...expected });
 });
 
 test.for([
