@@ -63,15 +63,17 @@ describe('encrypted deltas', () => {
     const packing = await packingFor(OLD.recipient);
     const { store } = fixture;
     const afterPut = proxy<ObjectStore>(store, {
-      put: (...args) =>
-        store.put(...args).then(() => {
-          throw new Error('crash');
-        }),
+      async put(key, ...rest) {
+        const stored = await store.put(key, ...rest);
+        if (key.endsWith('.delta.age')) throw new Error('crash');
+        return stored;
+      },
     });
     await expect(
       runDeltaTask(deltaTask(lastSequence), fixture.taskOptions({ packing, store: afterPut })),
     ).rejects.toThrow('crash');
-    const [first] = [...(await fixture.deltas()).entries()];
+    const beforeCrash = [...(await fixture.deltas())];
+    expect(beforeCrash).toHaveLength(1);
     // During a key rotation, and with another compression library, the content is still the same.
     const others = [packing, await packingFor(NEW.recipient, 'zstd')];
     await Promise.all(
@@ -79,7 +81,7 @@ describe('encrypted deltas', () => {
     );
     const deltas = await fixture.deltas();
     expect([...deltas.keys()].every((key) => key.endsWith('.delta.age'))).toBe(true);
-    if (first !== undefined) expect(deltas.get(first[0])).toBe(first[1]);
+    expect([...deltas]).toContainEqual(beforeCrash[0]);
     expect((await positions(fixture.bus).get(positionKey(CLUSTER)))?.value).toMatchObject({ revision: 22 });
     const [timeline] = (await readInventory(store, CLUSTER)).timelines;
     timeline!.deltas.reduce((previous, delta) => (expect(delta.first).toBe(previous.last + 1), delta));
