@@ -38,6 +38,22 @@ test('an object that was created again with other content is restored only once 
   expect((await newestDeletion(world)).comparison).toMatchObject({ outcome: 'restored' });
 });
 
+test.each([
+  [80, 'restored'],
+  [81, 'different'],
+])('a Service with a new address and the port %i is %s', async (port, outcome) => {
+  const path = 'services/specs/shop/web';
+  const service = (clusterIP: string, number: number) => ({
+    [path]: { spec: { clusterIP, ports: [{ port: number }] } },
+  });
+  const world = new World('etcd', service('10.96.0.7', 80));
+  await world.backUp();
+  world.objects.delete(path);
+  await world.backUp();
+  world.objects.create(service('10.96.0.9', port));
+  expect((await newestDeletion(world)).comparison).toMatchObject({ outcome });
+});
+
 test('the outcome is unknown if a state cannot be opened', async () => {
   const world = await afterDeletion();
   world.objects.create({ [WEB]: { data: { limit: '100' } } });

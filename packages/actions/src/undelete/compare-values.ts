@@ -1,5 +1,4 @@
 import type { ValueComparison } from '@etcd-ops/bus';
-import { hasOnlyMoved } from '@etcd-ops/undo/undelete';
 import { isHarmless, missingKeys } from './missing-keys.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
@@ -15,7 +14,7 @@ const UNREADABLE = new Set(['encrypted', 'owner-unknown', 'release-unknown']);
  */
 export function compareValues(plan: UndeleteResult): ValueComparison {
   const { returns, replacedClaims = [] } = plan;
-  const leftOut = plan.leftOut.filter((one) => !hasOnlyMoved(one));
+  const leftOut = plan.leftOut.filter(({ hasOnlyMoved }) => hasOnlyMoved !== true);
   const present = plan.present + plan.leftOut.length - leftOut.length;
   const isUnreadable = ({ reason, detail }: UndeleteResult['leftOut'][number]): boolean =>
     UNREADABLE.has(reason) || (reason === 'identity' && detail === 'encrypted');

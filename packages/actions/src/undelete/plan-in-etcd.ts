@@ -107,10 +107,11 @@ export function describeGuards(
     ...(plan.skipsTerminating === true && { skipsTerminating: true }),
 
     present: plan.present.length,
-    leftOut: leftOut.map(({ reason, detail, ...one }) => ({
+    leftOut: leftOut.map(({ reason, detail, hasOnlyMoved, ...one }) => ({
       ...describeKey(one),
       reason,
       ...(detail === undefined ? {} : { detail }),
+      ...(hasOnlyMoved && { hasOnlyMoved }),
     })),
     ...(claims.length === 0 ? {} : { claims }),
     ...(notFound.length === 0 ? {} : { notFound }),

@@ -204,6 +204,7 @@ export const undeleteReportShape = {
         .max(64)
         .describe('such as changed, generated or no-owner; the text output explains each reason with --show-all'),
       detail: z.string().exactOptional().describe('such as the owner, key name or address'),
+      hasOnlyMoved: z.literal(true).exactOptional().describe('a Service that differs only in its addresses'),
     }),
   ),
   claims: z

@@ -28,8 +28,6 @@ export const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim'
  * the object's uid.
  */
 const BOUND_KINDS = new Set(['Service', 'Pod', 'Job', 'ResourceClaim']);
-/** Follows the addresses in the `detail` of a Service that differs in more than its addresses. */
-const OTHER_CONTENT = ', content';
 /** The fields that the API server does not allow to be updated, because other objects depend on them. */
 const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
   Deployment: ['spec.selector'],
@@ -78,7 +76,9 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
   }
   const moved = areReadable && isRecreated ? movedAddresses(kind, old, now) : undefined;
   const isSame = areReadable && hasSameContent(saved, { old, now, isRecreated, options });
-  if (moved !== undefined) return isSame ? moved : { ...moved, detail: `${moved.detail}${OTHER_CONTENT}` };
+  if (moved !== undefined) {
+    return isSame ? { ...moved, hasOnlyMoved: true } : { ...moved, detail: `${moved.detail}, content` };
+  }
   if (isSame) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
   // From here on, the content differs. The same object is overwritten as a whole, and a recreated one only gets the old content.
@@ -108,11 +108,6 @@ export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): 
   if (kind !== 'Service') return undefined;
   const [before, after] = [old, now].map((service) => Object.values(addressesOf(service)).flat().join(' ') || 'none');
   return before === after ? undefined : { reason: 'identity', detail: `${before} -> ${after}` };
-}
-
-/** Returns whether a Service is left out only because Kubernetes gave it other addresses, as it does for an undelete through its API. */
-export function hasOnlyMoved({ reason, detail = '' }: { reason: string; detail?: string | undefined }): boolean {
-  return reason === 'identity' && detail.includes(' -> ') && !detail.endsWith(OTHER_CONTENT);
 }
 
 /** If an object was deleted and created again, returns the field that prevents overwriting the new object with the old content. */

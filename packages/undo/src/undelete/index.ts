@@ -75,4 +75,3 @@ export {
 export { needsItsIdentity, snapshotContentKeyOf } from './volume-snapshots.ts';
 export { byNeed, isMadeWithNamespace, WORKLOADS } from './write-order.ts';
 export { writeSteps, type WriteReport } from './write-steps.ts';
-export { hasOnlyMoved } from './compare-live.ts';

@@ -108,10 +108,12 @@ export interface LeftOutKey {
   reason: LeftOutReason;
   /** The owner, key name or address that the reason refers to. */
   detail?: string | undefined;
+  /** Set for a Service that differs only in the addresses that Kubernetes gave it, as after an undelete through the API. */
+  hasOnlyMoved?: true;
   object: ObjectLocation | undefined;
 }
 
-export type LeftOutCause = Pick<LeftOutKey, 'reason' | 'detail'>;
+export type LeftOutCause = Pick<LeftOutKey, 'reason' | 'detail' | 'hasOnlyMoved'>;
 
 /**
  * What became of the data of a PersistentVolumeClaim, as far as its PersistentVolume tells.
