@@ -213,6 +213,17 @@ describe('the problems of a cluster', () => {
     );
   });
 
+  test.for(['delta', 'full'])('a %s whose deletions were not checked leaves data loss a warning for a day', (kind) => {
+    const judgeAfter = (seconds: number) => {
+      const last = { ...FINE.last, [kind]: { at: ago(seconds), ok: true, reviewFailure: 'a bug' } };
+      return judgeCluster({ report: { ...FINE, last } }, { nowMs: NOW });
+    };
+    const { problems, outcomes } = judgeAfter(9);
+    expect(problems).toMatchObject([{ id: 'deletions-unchecked', severity: 'warning', facts: { reason: 'a bug' } }]);
+    expect(outcomes.intact).toBe('warning');
+    expect(judgeAfter(86_401).problems.map(({ id }) => id)).not.toContain('deletions-unchecked');
+  });
+
   test('what follows from a lost quorum is not listed beside it, but a failing store is', () => {
     const members = [member('a'), member('b', false), member('c', false)];
     const report = {

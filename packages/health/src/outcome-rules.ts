@@ -44,7 +44,7 @@ const WARNINGS: Readonly<Record<OutcomeId, readonly string[]>> = {
   ],
   restorable: ['first-backup', 'not-proven', 'record-missing'],
   etcd: [...Object.keys(ETCD_PROBLEMS), 'certificate-expires', 'etcd-disk-low'],
-  intact: ['gap', 'backups-lost'],
+  intact: ['gap', 'backups-lost', 'deletions-unchecked'],
 };
 
 /** The services without which no change reaches the store, or nobody can tell whether it does. */

@@ -16,9 +16,9 @@ import {
 import { EtcdOpsError, type ObjectStore, type Packing } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { UploadGuard } from '@etcd-ops/writer';
-import type { DeletionReview } from './deletions/deletion-review.ts';
 import { cutDeltas, type CutPosition, type CutStep } from './delta-cutter.ts';
 import { beginsTimeline, makeDurable, type DurableStep } from './durable-step.ts';
+import type { GuardedReview } from './guarded-review.ts';
 import type { UploaderMetrics } from './metrics.ts';
 import { readPosition, savePosition, type RecordedPosition } from './recorded-position.ts';
 import { clusterIdOfTimeline, recordTimeline, type RepositoryOptions } from './repository-records.ts';
@@ -31,7 +31,7 @@ export interface DeltaTaskOptions extends RepositoryOptions {
   logger: Logger;
   metrics: UploaderMetrics;
   clock: Clock;
-  review?: DeletionReview;
+  review?: GuardedReview;
   /** Stops a late delta if another writer has taken over. At the latest, a delta is late `lateAfterMs` after its first change. */
   guard?: { uploads: UploadGuard; lateAfterMs: number };
   signal: AbortSignal;

@@ -16,7 +16,7 @@ import {
   type RowBlock,
 } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
-import type { DeletionReview } from './deletions/deletion-review.ts';
+import type { GuardedReview } from './guarded-review.ts';
 
 export interface FileDeltasOptions {
   /** The verified database file. It must not be compacted beyond the revision `after`, so that it contains every later change. */
@@ -38,7 +38,7 @@ export interface FileDeltasOptions {
   deltaObjectBytesMax: number;
   packing: Packing;
   store: ObjectStore;
-  review?: DeletionReview | undefined;
+  review?: GuardedReview | undefined;
   signal: AbortSignal;
 }
 

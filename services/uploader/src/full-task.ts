@@ -28,7 +28,6 @@ import { keepSpec, orCancelled, type Logger } from '@etcd-ops/service-kit';
 import { guardFull, refusalOfForeignCluster, UploadGuard } from '@etcd-ops/writer';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFullAgain, forked, type CheckedFull } from './check-full.ts';
-import type { DeletionReview } from './deletions/deletion-review.ts';
 import { findEmptiedStore } from './emptied-store.ts';
 import { buildManifest } from './manifest-of-full.ts';
 import type { UploaderMetrics } from './metrics.ts';
@@ -36,6 +35,7 @@ import { findOrigins } from './origins-of-full.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
 import { findFullOfTask, type FullOfTask } from './full-of-task.ts';
+import { tryEndRestoredAlarms, type GuardedReview } from './guarded-review.ts';
 import { recordCluster, recordTimeline, type RepositoryOptions } from './repository-records.ts';
 import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
@@ -56,7 +56,7 @@ export interface FullTaskOptions extends SpoolFullOptions, RepositoryOptions {
   /** True if the process runs only for this backup, and not on a schedule. */
   isOneOff?: boolean | undefined;
   /** Looks for accidental deletions in the revisions that the watcher missed, which are extracted from the snapshot. */
-  review?: DeletionReview | undefined;
+  review?: GuardedReview | undefined;
 }
 
 /**
@@ -211,9 +211,7 @@ async function storeFull(
   // This is the revision at which the last restore began, or 0 if there was none.
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
-    // This module is loaded on demand, because its Kubernetes tables would delay the start of the uploader.
-    const { endRestoredAlarms } = await import('./deletions/restored-alarms.ts');
-    await endRestoredAlarms(
+    await tryEndRestoredAlarms(
       { cluster, timeline, restoredAt, path: spooled.path, atMs: spooled.beganMs },
       { bus, store, logger, signal },
     );

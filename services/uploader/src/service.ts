@@ -14,10 +14,10 @@ import {
 import { storingMs, useTemporaryFolder, type Identities } from '@etcd-ops/core';
 import { UploadGuard } from '@etcd-ops/writer';
 import { awaitDefragmentation } from './await-defragmentation.ts';
-import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, flushTask, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
 import { endWithoutSpace, fullBackoffMs } from './full-pause.ts';
+import { GuardedReview } from './guarded-review.ts';
 import { KeptFulls } from './kept-fulls.ts';
 import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
@@ -106,7 +106,7 @@ export async function storeEventStream(
   const { guard: _, ...options } = await prepare(spec, signal);
   const task = flushTask(spec.name, (await streamFacts(context.bus, spec.name)).lastSequence, context.clock);
   const { store, packing } = options;
-  const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
+  const review = await GuardedReview.start({ spec, taskId: task.id, context, store, packing, signal });
   return await runDeltaTask(task, { ...options, review });
 }
 
@@ -152,10 +152,10 @@ function createDeltaService(
       const spec = requireSpec(context, task.cluster);
       const options = await prepare(spec, signal);
       const { store, packing } = options;
-      const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
+      const review = await GuardedReview.start({ spec, taskId: task.id, context, store, packing, signal });
       // `extendLateCut` makes a task that has waited long cover the whole stream.
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
-      const alarms = await review.alarms({ isRepeated: isRedelivered });
+      const reviewed = await review.summarize({ isRepeated: isRedelivered });
       // `keepSpec` saves the cluster's settings in the repository. If `allowStale` is set, the settings may be temporary, because a user
       // may have set it for just one emergency backup. The full snapshot task then decides whether they are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
@@ -163,8 +163,8 @@ function createDeltaService(
       const specSummary = mayBeTemporary
         ? {}
         : await keepSpec(spec, { ...keepSpecOptions, recipients: packing.recipients });
-      const summary = { ...outcome.summary, ...specSummary, ...(alarms.length > 0 && { alarms }) };
-      return TaskOutcome.of('delta', summary, { changed: alarms.length > 0 || outcome.changed });
+      const summary = { ...outcome.summary, ...specSummary, ...reviewed };
+      return TaskOutcome.of('delta', summary, { changed: reviewed.alarms !== undefined || outcome.changed });
     },
   });
   // Beside the queued tasks, upload the last changes of clusters that were removed from the fleet.
@@ -220,7 +220,7 @@ function createFullService(
           signal: taskContext.signal,
         };
         // Only a catch-up (`after`) extracts changes from the snapshot that need a review.
-        const review = task.after === undefined ? undefined : await startReview(reviewOptions);
+        const review = task.after === undefined ? undefined : await GuardedReview.start(reviewOptions);
         const options = {
           spec,
           bus,
@@ -246,15 +246,9 @@ function createFullService(
             throw endWithoutSpace(error, taskContext.attempt, settings);
           },
         );
-        const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
-        return TaskOutcome.of('full', { ...outcome.summary, ...summaryFields, ...(alarms.length > 0 && { alarms }) });
+        const reviewed = await review?.summarize({ isRepeated: taskContext.isRedelivered });
+        return TaskOutcome.of('full', { ...outcome.summary, ...summaryFields, ...reviewed });
       });
     },
   });
-}
-
-/** Starts the check for accidental deletions. It is loaded with the first task, because its Kubernetes tables would slow startup. */
-async function startReview(options: ReviewOptions): Promise<DeletionReview> {
-  const { DeletionReview } = await import('./deletions/deletion-review.ts');
-  return new DeletionReview(options);
 }

@@ -107,6 +107,18 @@ export const DATA_PROBLEMS = {
       command: ['deleted'],
     }),
   }),
+
+  'deletions-unchecked': problemKind<{ reason: string }>({
+    page: 'deleted.md#an-alarm-reports-a-deletion',
+    describe: ({ reason }) => ({
+      message: {
+        en: `Recent changes are backed up, but the deletion alarm could not check them: ${reason}.`,
+        zh: `最近的变更已备份，但删除告警未能检查这些变更：${reason}。`,
+      },
+      advice: { en: 'Look for accidental deletions yourself:', zh: '请自行查看是否有误删除：' },
+      command: ['deleted'],
+    }),
+  }),
 };
 
 /** Explains why an alarm is still open, and how to prevent repeated alarms for routine deletions. */

@@ -1,5 +1,5 @@
 import type { EtcdFacts, ClusterReport, StandingFailure } from '@etcd-ops/bus';
-import { CAPTURE_LAG_MS, MEMBERS_SILENT_MS, WATCHER_SILENT_MS } from '../health-limits.ts';
+import { CAPTURE_LAG_MS, DELETION_ALARM_MS, MEMBERS_SILENT_MS, WATCHER_SILENT_MS } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
 const BACKUP_KINDS = ['full', 'delta'];
@@ -14,6 +14,7 @@ export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem
     ...judgeStoring(report),
     ...judgeOtherTasks(report),
     ...judgeDeletions(report),
+    ...judgeDeletionReview(report, nowMs),
     ...judgeMirrors(report),
     ...judgeDelivery(report),
     ...judgeClocks(report),
@@ -175,6 +176,17 @@ function judgeDeletions({ deletions }: ClusterReport): HealthProblem[] {
   const problems = alarms.map((alarm): HealthProblem => ({ id: 'deletion', since: alarm.at, facts: alarm }));
   const count = open - alarms.length;
   return count === 0 ? problems : [...problems, { id: 'more-deletions', facts: { count } }];
+}
+
+/** Reports that the newest delta or catch-up was not checked for deletions, for as long as a missed alarm would have lasted. */
+function judgeDeletionReview({ last }: ClusterReport, nowMs: number): HealthProblem[] {
+  for (const kind of BACKUP_KINDS) {
+    const { at = '', reviewFailure: reason } = last[kind] ?? {};
+    if (reason !== undefined && nowMs - Date.parse(at) < DELETION_ALARM_MS) {
+      return [{ id: 'deletions-unchecked', facts: { reason } }];
+    }
+  }
+  return [];
 }
 
 function judgeMirrors({ mirrors = [] }: ClusterReport): HealthProblem[] {

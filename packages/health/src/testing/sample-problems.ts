@@ -27,6 +27,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'cluster-replaced': { clusterId: 'cd', clusterIdBefore: 'ab' },
   deletion: { id: '41-16c7', pin: 'p-2', pinnedUntil: '2026-12-23T02:58:41.000Z' },
   'more-deletions': { count: 2 },
+  'deletions-unchecked': { reason: 'NATS did not respond' },
   'no-daemon': {},
   'daemon-changing': { releasedBy: 'cp1' },
   'lease-refused': {

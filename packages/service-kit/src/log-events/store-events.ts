@@ -40,7 +40,7 @@ export const STORE_EVENTS = {
     'warn',
     'Could not look for deletions in a delta',
     { cluster: 'string', reason: 'string' },
-    'The delta was uploaded, and `etcd-ops deleted` lists its deletions, but those deletions may not have raised an alarm.',
+    'The delta was uploaded, and `etcd-ops deleted` lists its deletions, but those deletions may not have raised an alarm. `status` reports `deletions-unchecked` while the failure lasts.',
   ],
   'alarms-unchecked': [
     'warn',

@@ -52,7 +52,8 @@ export function summarizeTask({
   summary,
   earlierFailures,
 }: LastDone): ClusterReport['last'][string] {
-  const { bytes, revision, plainBytes, lostKeys, blocked, isUnreadable, disagreeing } = readOverview(summary);
+  const { bytes, revision, plainBytes, lostKeys, reviewFailure, blocked, isUnreadable, disagreeing } =
+    readOverview(summary);
   const failure = ok ? undefined : readFailure(summary);
   return {
     at: finishedAt,
@@ -63,6 +64,7 @@ export function summarizeTask({
     ...(revision === undefined ? {} : { revision }),
     ...(plainBytes === undefined ? {} : { plainBytes }),
     ...(lostKeys && { lostKeys }),
+    ...(reviewFailure !== undefined && { reviewFailure }),
     ...(disagreeing && { isDisagreement: true }),
     ...(blocked && { blocked }),
     ...(isUnreadable === true ? { isUnreadable } : {}),

@@ -47,7 +47,8 @@ export function openClusterReads(
       const member = await (connecting ??= connect({ signal }));
       return member && (await question(member, { signal }));
     } catch (error) {
-      if (!isEtcdOpsError(error)) throw error;
+      // A cancelled review must not go on without answers, because its delta would count as reviewed.
+      if (!isEtcdOpsError(error) || stop.aborted) throw error;
       logger.debug('deletions-unasked', { cluster: spec.name, reason: describeError(error) });
       return undefined;
     }

@@ -13,7 +13,7 @@
  * 5. `end-alarms.ts` resolves an alarm when its objects exist again, its claims have their old volumes, and its nodes have their labels.
  *
  * These rules always hold:
- * - A failure of the review never fails a backup.
+ * - A failure of the review never fails a backup, because tasks call it only through `guarded-review.ts`.
  * - No request is sent to etcd for a delta without deleted keys, pod-owned claims or open alarms.
  * - An alarm is never resolved if the state of its objects cannot be read from etcd.
  * - The hourly limit never suppresses a heavy alarm.
@@ -34,7 +34,6 @@ import {
 import {
   describeError,
   EtcdOpsError,
-  firstFailure,
   isEtcdOpsError,
   type FinishedDelta,
   recordUndone,
@@ -67,7 +66,7 @@ export interface ReviewOptions {
   signal: AbortSignal;
 }
 
-/** Looks for deletions in a task's backed-up changes, uploads their summaries, and raises alarms. Its failure never fails a backup. */
+/** Looks for deletions in a task's backed-up changes, uploads their summaries, and raises alarms. */
 export class DeletionReview {
   readonly #options: ReviewOptions;
   readonly #scanner: ChangeScanner;
@@ -81,7 +80,7 @@ export class DeletionReview {
     this.#scanner = new ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
   }
 
-  /** Discards the collected changes that were not included in any delta. */
+  /** Discards the collected changes. Call it before the rows of each delta. */
   restart(): void {
     // `take` empties the scanner. Its result is not needed.
     this.#scanner.take(0, 0, []);
@@ -98,27 +97,14 @@ export class DeletionReview {
     this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
   }
 
-  /** Reviews a delta. Call it after the upload, but before the position is recorded, so that the review is repeated after a crash. */
-  async review(facts: FinishedDelta['facts']): Promise<void> {
-    const { spec, context } = this.#options;
-    try {
-      await this.#review(facts);
-    } catch (thrown) {
-      const error = firstFailure(thrown);
-      if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-      context.logger.warn('deletions-unseen', { cluster: spec.name, reason: describeError(error) });
-    } finally {
-      this.restart();
-    }
-  }
-
   /** Returns the alarms of this task, including those of an earlier attempt that crashed before it could report them. */
   async alarms({ isRepeated }: { isRepeated: boolean }): Promise<DeletionAlarm[]> {
     const watch = this.#watch ?? (isRepeated ? (await this.#readWatch())?.value : undefined);
     return (watch?.alarms ?? []).filter(({ taskId }) => taskId === this.#options.taskId).map(({ alarm }) => alarm);
   }
 
-  async #review(facts: FinishedDelta['facts']): Promise<void> {
+  /** Reviews a delta. Call it after the upload, but before the position is recorded, so that the review is repeated after a crash. */
+  async review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context, store, taskId, isCatchUp = false, signal } = this.#options;
     const { timeline, firstRevision: first, lastRevision: last, lastObservedMs: observedMs, clusterId } = facts;
     const stored = await this.#readWatch();

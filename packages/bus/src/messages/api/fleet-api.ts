@@ -40,6 +40,8 @@ const finishedSchema = z.object({
   plainBytes: z.number().min(0).exactOptional(),
   /** Set if most keys of the previous full snapshot are missing from this full snapshot. */
   lostKeys: lostKeysSchema.exactOptional(),
+  /** Why the changes that this task uploaded could not be checked for deletions. */
+  reviewFailure: z.string().exactOptional(),
   /** Set if a verification had no key to decrypt the backups. */
   isUnreadable: z.literal(true).exactOptional(),
   /** Set while the hashes that a `witness` task has read from the members differ. */

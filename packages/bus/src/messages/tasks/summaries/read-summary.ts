@@ -26,7 +26,7 @@ export function readSuccess<K extends SummaryKind>(
 const overviewSchema = lazily(() =>
   z.object({
     ...fullSummarySchema().pick({ revision: true, bytes: true, plainBytes: true, lostKeys: true }).shape,
-    ...deltaSummarySchema().pick({ revision: true, bytes: true, plainBytes: true }).shape,
+    ...deltaSummarySchema().pick({ revision: true, bytes: true, plainBytes: true, reviewFailure: true }).shape,
     ...mergeSummarySchema().pick({ bytes: true }).shape,
     ...gcSummarySchema().pick({ blocked: true }).shape,
     ...verifySummarySchema().pick({ isUnreadable: true }).shape,

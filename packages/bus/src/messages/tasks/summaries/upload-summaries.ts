@@ -12,6 +12,8 @@ const uploadShape = {
   recipients: z.array(z.string()).readonly(),
   /** The deletions that raised an alarm. A full task reports them only for a catch-up. */
   alarms: z.array(deletionAlarmSchema),
+  /** Why some of the changes could not be checked for deletions. `alarms` may then be incomplete. */
+  reviewFailure: z.string(),
 };
 
 export const fullSummarySchema = lazily(() =>
