@@ -262,7 +262,8 @@ const rules: Readonly<Record<string, RuleCase>> = {
   'every child survives a closed terminal if the command does': {
     rule: childrenSurviveHangUp,
     good: [
-      starting('packages/core/src/a.ts', 'spawnSync', "...likeNohup('id', [])"),
+      starting('packages/core/src/a.ts', 'spawnGuarded', "...likeNohup('id', [])"),
+      starting('packages/core/src/a.ts', 'spawnChild', "'id', []"),
       starting('packages/core/src/a.ts', 'spawn', 'program, { detached: ignoresHangUp() }'),
       starting('packages/core/src/a.test.ts', 'spawn', 'program'),
     ],

@@ -140,7 +140,7 @@ export { backoffMs, nextBackoffMs } from './base/backoff.ts';
 export { exposedGc } from './base/exposed-gc.ts';
 export { containerMemoryLimit } from './base/container-memory.ts';
 export { isInSecretFolder, secretFolderPrefix } from './disk/secret-folder.ts';
-export { ignoresHangUp, likeNohup } from './base/hang-up.ts';
+export { execChild, ignoresHangUp, likeNohup, spawnChild, spawnChildSync } from './base/hang-up.ts';
 export { isExecutable } from './base/is-executable.ts';
 export { isForbidden } from './base/is-forbidden.ts';
 export { isMissing } from './base/is-missing.ts';

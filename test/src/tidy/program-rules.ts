@@ -32,7 +32,7 @@ export const childrenSurviveHangUp: Rule = (files) =>
       // A signature such as `spawn(words: string[])` is not a call.
       starts(text, String.raw`(?!\w+: )[^;]*`)
         .filter((words) => !/^\.\.\.likeNohup\(|\bdetached: /.test(words))
-        .map(() => `${path} starts a child that a closed terminal would kill; use likeNohup`),
+        .map(() => `${path} starts a child that a closed terminal would kill; use spawnChild`),
     );
 
 function startedPrograms(text: string): string[] {

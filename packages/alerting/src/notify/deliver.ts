@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
 import type { Notification } from '@etcd-ops/bus';
-import { likeNohup, responseTimeout } from '@etcd-ops/core';
+import { responseTimeout, spawnChild } from '@etcd-ops/core';
 import { processEnvironment, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -37,7 +36,7 @@ async function runCommand(
 ): Promise<void> {
   const { PATH, HOME, LANG } = processEnvironment();
   const ended = Promise.withResolvers<void>();
-  const child = spawn(...likeNohup(program!, args), {
+  const child = spawnChild(program!, args, {
     stdio: ['pipe', 'ignore', 'ignore'],
     // The command gets only these environment variables, because the others may contain credentials of stores.
     env: { PATH, HOME, LANG },

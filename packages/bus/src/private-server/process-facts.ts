@@ -1,9 +1,5 @@
-import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
-import { likeNohup, processStart as coreProcessStart, UNKNOWN_START } from '@etcd-ops/core';
-
-const execFileAsync = promisify(execFile);
+import { execChild, processStart as coreProcessStart, UNKNOWN_START } from '@etcd-ops/core';
 
 /**
  * Returns the start time of a process, or undefined if there is no such process. Pids are reused, but a pid and its start time together
@@ -46,10 +42,8 @@ async function readOrUndefined(path: string): Promise<string | undefined> {
 async function psField(pid: number, field: string): Promise<string | undefined> {
   // On Linux, a missing entry in /proc is conclusive.
   if (process.platform === 'linux') return undefined;
-  try {
-    const { stdout } = await execFileAsync(...likeNohup('ps', ['-o', field, '-p', String(pid)]));
-    return stdout.trim() === '' ? undefined : stdout.trim();
-  } catch {
-    return undefined;
-  }
+  const output = await new Promise<string>((resolve) => {
+    execChild('ps', ['-o', field, '-p', String(pid)], (error, stdout) => resolve(error ? '' : stdout.trim()));
+  }).catch(() => '');
+  return output === '' ? undefined : output;
 }

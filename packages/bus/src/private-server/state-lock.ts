@@ -1,5 +1,4 @@
-import { EtcdOpsError, likeNohup, tryReadJson, UNKNOWN_START } from '@etcd-ops/core';
-import { spawnSync } from 'node:child_process';
+import { EtcdOpsError, spawnChildSync, tryReadJson, UNKNOWN_START } from '@etcd-ops/core';
 import { randomUUID } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import { link, readdir, rm, writeFile } from 'node:fs/promises';
@@ -40,7 +39,7 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
  */
 function isFlockedByAnother(descriptor: number): boolean {
   const env = { PATH: '/usr/bin:/bin' };
-  const { status, stderr } = spawnSync(...likeNohup('flock', ['-n', '3'], env), {
+  const { status, stderr } = spawnChildSync('flock', ['-n', '3'], {
     stdio: ['ignore', 'ignore', 'pipe', descriptor],
     env,
   });

@@ -1,7 +1,6 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { ignoresHangUp, likeNohup } from '@etcd-ops/core';
+import { ignoresHangUp, spawnChild } from '@etcd-ops/core';
 import { say } from '../output/say.ts';
 import type { Launch } from './moment-shell.ts';
 
@@ -14,7 +13,7 @@ export async function runChild({ words: [program = '', ...args], environment }: 
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
   const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !ignoresHangUp());
   for (const signal of signals) process.on(signal, forward);
-  const child = spawn(...likeNohup(program, args, environment), { env: environment, stdio: 'inherit' });
+  const child = spawnChild(program, args, { env: environment, stdio: 'inherit' });
   try {
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     return code ?? SIGNALLED + constants.signals[signal];

@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EtcdOpsError, likeNohup, writeFileAtomic } from '@etcd-ops/core';
+import { EtcdOpsError, spawnChildSync, writeFileAtomic } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { defaultConfigPaths, SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { InitContext } from './init-context.ts';
@@ -84,8 +83,7 @@ function findUnits(config: string): string | LocalizedText {
   const options = { ...NOBODY, cwd: '/', env: { PATH: [...SEARCH_PATH, '/bin'].join(':') } };
   // Both Node and the launcher must be outside the directories that systemd hides from the service, and must run as its user.
   const unrunnable = [process.execPath, launcher!].find(
-    (program) =>
-      HIDDEN.test(realpathSync(program)) || spawnSync(...likeNohup(program, ['--version']), options).status !== 0,
+    (program) => HIDDEN.test(realpathSync(program)) || spawnChildSync(program, ['--version'], options).status !== 0,
   );
   return unrunnable === undefined
     ? source
@@ -103,7 +101,7 @@ export function unitToInstall(packaged: string): string {
 
 /** Creates the user and the units as the Debian package does, and returns the ids of that user. */
 export async function installService(unitSource: string): Promise<Pick<PackagedService, 'uid' | 'gid'>> {
-  if (spawnSync(...likeNohup('id', [USER])).status !== 0) {
+  if (spawnChildSync('id', [USER]).status !== 0) {
     const home = ['--no-create-home', '--home-dir', SERVICE_FOLDERS.state];
     runProgram('useradd', '--system', '--user-group', ...home, '--shell', '/usr/sbin/nologin', USER);
   }

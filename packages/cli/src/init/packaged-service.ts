@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { chownSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseAssignments } from '@etcd-ops/actions/hosts';
-import { EtcdOpsError, likeNohup, makeDirectories, tryParseJson, writeFileAtomic } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories, spawnChildSync, tryParseJson, writeFileAtomic } from '@etcd-ops/core';
 import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
@@ -63,7 +62,7 @@ export function findPackagedService(): PackagedService | undefined {
 export function readUnitEnvironment(): Record<string, string> {
   // Both queries return nothing for a unit that is not installed yet.
   const systemctl = (...words: string[]): string =>
-    spawnSync(...likeNohup('systemctl', words), { encoding: 'utf8' }).stdout ?? '';
+    spawnChildSync('systemctl', words, { encoding: 'utf8' }).stdout ?? '';
   const show = (name: string): string => systemctl('show', '--value', '--property', name, UNIT);
   // Each line has the form `/etc/etcd-ops/snapshot.env (ignore_errors=yes)`.
   const files = [...show('EnvironmentFiles').matchAll(/^(\/.*) \(ignore_errors=\w+\)$/gm)].map(([, path]) => path!);
@@ -141,7 +140,7 @@ export function startService(): () => void {
 
 export function serviceFailure(what: { en: string; zh: string }): EtcdOpsError {
   const words = ['--unit', UNIT, '--lines', '6', '--output', 'cat', '--no-pager'];
-  const journal = spawnSync(...likeNohup('journalctl', words), {
+  const journal = spawnChildSync('journalctl', words, {
     encoding: 'utf8',
   });
   return new EtcdOpsError('HOST_FAILED', {
@@ -165,7 +164,7 @@ function readUnitProperty(name: string): string {
 }
 
 export function runProgram(program: string, ...words: string[]): string {
-  const { status, stdout, stderr, error } = spawnSync(...likeNohup(program, words), { encoding: 'utf8' });
+  const { status, stdout, stderr, error } = spawnChildSync(program, words, { encoding: 'utf8' });
   if (status === 0) return stdout.trim();
   const text = `${[program, ...words].join(' ')}: ${error?.message ?? stderr.trim()}`;
   throw new EtcdOpsError('HOST_FAILED', { message: { en: text, zh: text } });

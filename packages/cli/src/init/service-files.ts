@@ -1,7 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeLines, likeNohup } from '@etcd-ops/core';
+import { decodeLines, spawnChildSync } from '@etcd-ops/core';
 import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { CA_VARIABLES } from '../store/store-env.ts';
 import type { SettingsDraft } from './settings-draft.ts';
@@ -33,7 +32,7 @@ export function planCopies(
   const serviceCanRead = (path: string): boolean =>
     !HIDDEN.test(path) &&
     !HIDDEN.test(realpathSync(path)) &&
-    spawnSync(...likeNohup('test', ['-r', path]), { uid: user.uid, gid: user.gid }).status === 0;
+    spawnChildSync('test', ['-r', path], { uid: user.uid, gid: user.gid }).status === 0;
   // A TLS certificate and its key are always copied together. Otherwise, after a renewal, the new certificate would not match the old key.
   const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
     (path) => path !== undefined && !serviceCanRead(path),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { likeNohup } from './hang-up.ts';
+import { spawnChildSync } from './hang-up.ts';
 
 /** The codes in /proc/<pid>/stat for a process that has exited: Z (zombie) and X (dead). */
 const EXITED_STATES = ['Z', 'X'];
@@ -102,8 +102,7 @@ let namespaceWithoutProc: string | undefined;
 /** Returns the boot session id on macOS. It is used because macOS has no machine-id, and often no unique host name. */
 function bootOfMac(): string {
   if (process.platform !== 'darwin') return '';
-  const { spawnSync } = process.getBuiltinModule('node:child_process');
-  const { status, stdout } = spawnSync(...likeNohup('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid']), {
+  const { status, stdout } = spawnChildSync('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid'], {
     encoding: 'utf8',
   });
   return status === 0 ? stdout.trim() : '';

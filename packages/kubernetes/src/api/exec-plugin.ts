@@ -1,7 +1,6 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isatty } from 'node:tty';
-import { EtcdOpsError, likeNohup, readBounded, ResponseTimer, tryParseJson, type LocalizedText } from '@etcd-ops/core';
+import { EtcdOpsError, readBounded, ResponseTimer, spawnChild, tryParseJson, type LocalizedText } from '@etcd-ops/core';
 import { z } from 'zod';
 import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
@@ -89,7 +88,7 @@ export class ExecPlugin {
     const { isAttended, environment, signal } = this.#options;
     const pluginEnvironment = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
     const variables = { ...environment, ...pluginEnvironment, KUBERNETES_EXEC_INFO: info };
-    const child = spawn(...likeNohup(command, args, variables), {
+    const child = spawnChild(command, args, {
       env: variables,
       stdio: [interactive ? 'inherit' : 'ignore', 'pipe', isAttended ? 'inherit' : 'pipe'],
       ...(signal && { signal }),

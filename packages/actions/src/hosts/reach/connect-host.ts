@@ -1,6 +1,5 @@
-import { execFile, spawn } from 'node:child_process';
 import { hostname, networkInterfaces } from 'node:os';
-import { isEtcdOpsError, likeNohup, makeScratch, orError, stretched } from '@etcd-ops/core';
+import { execChild, isEtcdOpsError, makeScratch, orError, spawnChild, stretched } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
 import { endScript, firstOutput, localShell, spawnUnattended, startScript, type HostShell } from '../host-shell.ts';
 import { hasSameLogin, hostOfDestination } from './destinations.ts';
@@ -86,7 +85,7 @@ async function openSsh(label: string, destination: string, given: readonly strin
   };
   // The master connection prints a line once it is up, and then lives until this process closes its standard input. Only the master may
   // prompt, so only it stays in the terminal. Its clients handle SIGHUP even under nohup (`mux_client_request_session` in OpenSSH's mux.c).
-  const inTerminal: typeof spawnUnattended = (program, words) => spawn(...likeNohup(program, words));
+  const inTerminal: typeof spawnUnattended = (program, words) => spawnChild(program, words);
   const master = startScript(shellWith(inTerminal, 'ControlMaster=yes'), 'echo; exec cat >/dev/null');
   opened.defer(() => endScript(master));
   await firstOutput(master);
@@ -100,7 +99,7 @@ async function openSsh(label: string, destination: string, given: readonly strin
 /** Returns the output of `ssh -G`. Errors are ignored, because the connection that follows fails too and reports the cause. */
 function readSshSettings(destination: string, signal: AbortSignal): Promise<string> {
   return new Promise((resolve) => {
-    execFile(...likeNohup('ssh', ['-G', '--', destination]), { signal }, (_, output) => resolve(output));
+    execChild('ssh', ['-G', '--', destination], { signal }, (_, output) => resolve(output));
   });
 }
 

@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '../../base/errors.ts';
-import { likeNohup } from '../../base/hang-up.ts';
+import { spawnChild } from '../../base/hang-up.ts';
 import { ResponseTimer, stretched } from '../../base/response-timer.ts';
 import { decodeLines, NotTextError } from '../../base/text-file.ts';
 import { commandWords } from './command-words.ts';
@@ -114,9 +114,8 @@ function runProgram(program: string, args: readonly string[], givenTimeoutMs: nu
   const timeoutMs = givenTimeoutMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
   // At a terminal, the program's standard error is shown, so that the user sees its prompts. Otherwise it is captured, and kept out of our
-  // log. node:child_process is loaded only here, because loading takes a millisecond and most commands start no program.
-  const { spawn } = process.getBuiltinModule('node:child_process');
-  const child = spawn(...likeNohup(program, args), {
+  // log.
+  const child = spawnChild(program, args, {
     stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   });
   let [output, errorOutput] = [Buffer.alloc(0), ''];

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { likeNohup } from '../../base/hang-up.ts';
+import { execChild } from '../../base/hang-up.ts';
 import { responseTimeout } from '../../base/response-timer.ts';
 
 /** The exit code with which a lock test reports that another process holds the lock. */
@@ -130,11 +130,9 @@ function fileId(path: string): string | undefined {
 
 /** Tests whether another process has locked the file. Returns undefined if neither flock nor perl could run the test. */
 async function isLocked(path: string): Promise<boolean | undefined> {
-  // The module is loaded on demand, because it also loads the network modules, which few commands need.
-  const { execFile } = await import('node:child_process');
   for (const [program, argsFor] of Object.entries(TEST_COMMANDS)) {
     const code = await new Promise((resolve) => {
-      execFile(...likeNohup(program, argsFor(path)), { signal: responseTimeout(TEST_TIMEOUT_MS) }, (error) =>
+      execChild(program, argsFor(path), { signal: responseTimeout(TEST_TIMEOUT_MS) }, (error) =>
         resolve(error === null ? 0 : error.code),
       );
     });
