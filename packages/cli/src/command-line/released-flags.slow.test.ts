@@ -1,20 +1,17 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { findCommand } from '../commands/find-command.ts';
 import { flagsOf, settingsByName } from '../options/flag-index.ts';
 import { readArguments } from '../options/read-arguments.ts';
 
-const FIXTURES = join(import.meta.dirname, 'fixtures');
-const RELEASES = readdirSync(FIXTURES).flatMap((name) => /^flags-(.+)\.txt$/.exec(name)?.[1] ?? []);
-
 /**
- * Reads the commands of a release from its fixture. Each line has a command, its actions, and then its flags. A flag is written as its
+ * Reads the commands of the previous release. Each line has a command, its actions, and then its flags. A flag is written as its
  * spellings. `$name` is a name that exists only in environment variables and files, `!` marks a flag that exists only on the command line,
  * and `=` marks a flag that takes a value, followed by the choices.
  */
-function released(version: string): { name: string; actions: string[]; flags: string[] }[] {
-  const text = readFileSync(join(FIXTURES, `flags-${version}.txt`), 'utf8');
+function released(): { name: string; actions: string[]; flags: string[] }[] {
+  const text = readFileSync(join(import.meta.dirname, 'fixtures', 'released-flags.txt'), 'utf8');
   return text
     .trimEnd()
     .split('\n')
@@ -25,8 +22,8 @@ function released(version: string): { name: string; actions: string[]; flags: st
     });
 }
 
-describe.each(RELEASES)('what %s accepted is still accepted', (version) => {
-  test.each(released(version))('etcd-ops $name', async ({ name, actions, flags }) => {
+describe('what the previous release accepted is still accepted', () => {
+  test.each(released())('etcd-ops $name', async ({ name, actions, flags }) => {
     const command = await findCommand(name);
     expect(command.argument?.choices ?? []).toEqual(expect.arrayContaining(actions));
     const named = flagsOf(command);

@@ -1,20 +1,19 @@
 import { expect, test } from 'vitest';
 import { readDeclarations } from './declarations.ts';
 import { findBreaks, listInterfaces } from './interfaces.ts';
-import { readRecorded, recordedReleases } from './recorded-interfaces.ts';
+import { readRecorded } from './recorded-interfaces.ts';
 import { RETIRED_FIELDS, RETIRED_RECORDS } from './retired-fields.ts';
 
 const today = listInterfaces(await readDeclarations());
 
-test.each(recordedReleases())('messages, subjects, routes, variables, events and metrics of %s stay', (release) => {
+test('the messages, subjects, routes, variables, events and metrics of the previous release stay', () => {
   const isRetired = (one: string): boolean =>
     RETIRED_RECORDS.includes(one) || RETIRED_FIELDS.some((field) => one.endsWith(`answer lost ${field}`));
-  expect(findBreaks(readRecorded(release), today).filter((one) => !isRetired(one))).toEqual([]);
+  expect(findBreaks(readRecorded(), today).filter((one) => !isRetired(one))).toEqual([]);
 });
 
 test('the records cover every kind of interface', () => {
-  const sections = recordedReleases().flatMap((release) => Object.keys(readRecorded(release)));
-  const kinds = new Set(sections.map((section) => section.split(' ')[0]!));
+  const kinds = new Set(Object.keys(readRecorded()).map((section) => section.split(' ')[0]!));
   expect([...kinds].toSorted()).toEqual([
     'exit',
     'log',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { JSON_FIELDS } from '../json-fields.ts';
-import { FIXTURES, recordedReleases } from './recorded-interfaces.ts';
+import { FIXTURES } from './recorded-interfaces.ts';
 import { RETIRED_FIELDS } from './retired-fields.ts';
 
 /** Returns true if a path is a current field, is the parent of current fields, or is inside an object with arbitrary keys. */
@@ -18,8 +18,8 @@ function isKept(path: string, today: readonly string[]): boolean {
   );
 }
 
-test.each(recordedReleases())('every JSON field that the manual of %s lists is still in its schema', (release) => {
-  const file = join(FIXTURES, `json-fields-${release}.json`);
+test('every JSON field that the manual of the previous release lists is still in its schema', () => {
+  const file = join(FIXTURES, 'json-fields.json');
   const released = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
   const lost = Object.entries(released).flatMap(([command, paths]) => {
     const today = (JSON_FIELDS[command] ?? []).flatMap(({ fields }) => Object.keys(fields));

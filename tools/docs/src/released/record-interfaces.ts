@@ -1,4 +1,4 @@
-// Records the public interfaces of this checkout, so that later versions can be tested against them: node record-interfaces.ts 0.4
+// Records the public interfaces of this checkout, so that the next release can be tested against them.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { COMMANDS, flagsOf, spellings } from '@etcd-ops/cli';
@@ -10,19 +10,13 @@ import { FIXTURES, record } from './recorded-interfaces.ts';
 
 const FLAG_FIXTURES = join(import.meta.dirname, '../../../../packages/cli/src/command-line/fixtures');
 
-const [release] = process.argv.slice(2);
-if (release === undefined) throw new Error('usage: record-interfaces.ts <release>');
-
-record(release, listInterfaces(await readDeclarations()));
+record(listInterfaces(await readDeclarations()));
 
 const flags = COMMANDS.map((command) => `${flagLine(command, flagsOf(command), spellings)}\n`);
-writeFileSync(join(FLAG_FIXTURES, `flags-${release}.txt`), flags.join(''));
+writeFileSync(join(FLAG_FIXTURES, 'released-flags.txt'), flags.join(''));
 
 const fields = Object.entries(JSON_FIELDS).map(([command, documents]) => {
   const paths = new Set(documents.flatMap((document) => Object.keys(document.fields)));
   return [command, [...paths].toSorted().join(' ')];
 });
-writeFileSync(
-  join(FIXTURES, `json-fields-${release}.json`),
-  `${JSON.stringify(Object.fromEntries(fields), null, 2)}\n`,
-);
+writeFileSync(join(FIXTURES, 'json-fields.json'), `${JSON.stringify(Object.fromEntries(fields), null, 2)}\n`);
