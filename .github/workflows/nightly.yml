@@ -69,7 +69,7 @@ jobs:
       ETCD_OPS_TEST_RELEASE: '1'
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        # Some tests build earlier releases from their commits.
+        # Some tests build the previous release from its commit.
         with: { persist-credentials: false, fetch-depth: 0 }
       - name: Install the programs that the tests need
         run: |

@@ -1,18 +1,15 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { callApi, listAnswerSchema, restoreAnswerSchema } from '@etcd-ops/bus';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { missingPreviousRelease, PREVIOUS_RELEASE } from '../releases/previous-release.ts';
 import { buildImage, buildS3Image, composeProject, IMAGE, type ComposeProject } from './compose-project.ts';
-import { missingImage, ROOT, whyNoCompose } from './docker.ts';
+import { ROOT, whyNoCompose } from './docker.ts';
 import { dockerOk, MEMBERS, outsideServers, type OutsideServers } from './outside-servers.ts';
 
-/** The commit of 0.7.0. */
-const RELEASE = '8d3fe02e4';
-/** The Dockerfile of that release copies etcd from this image. */
-const RELEASED_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
-const RELEASED_IMAGE = 'etcd-ops:test-0.7';
+const RELEASED_IMAGE = `etcd-ops:test-${PREVIOUS_RELEASE.version}`;
 const PREFIX = `etcd-ops-months-${process.pid}`;
 const ZONE = 'Asia/Shanghai';
 /** The lease of a lost machine expires after three minutes. */
@@ -44,16 +41,10 @@ function machine(name: string, folder: string, files = ['compose.yaml']): Machin
 }
 
 test(
-  'a fleet of 0.7 is upgraded, mistyped, given new keys, extended, lost, and restores by a local time',
+  'a fleet of the previous release is upgraded, mistyped, given new keys, extended, lost, and restores by a local time',
   { timeout: 2_400_000 },
   async (context) => {
-    const lacksRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: ROOT }).status !== 0;
-    if (lacksRelease) return context.skip('this copy lacks the history of Git');
-    const reason =
-      (await whyNoCompose()) ??
-      (await missingImage(RELEASED_ETCD_IMAGE)) ??
-      (await buildImage()) ??
-      (await buildS3Image());
+    const reason = missingPreviousRelease() ?? (await whyNoCompose()) ?? (await buildImage()) ?? (await buildS3Image());
     if (reason !== undefined) return context.skip(reason);
     await using scratch = tempDir();
     await using first = machine('first', scratch.file('first'));
@@ -106,7 +97,7 @@ function unpack(checkout: string, image: string, { folder }: Machine): void {
 
 async function installRelease(first: Machine, outside: OutsideServers, checkout: string): Promise<void> {
   mkdirSync(checkout);
-  execFileSync('sh', ['-c', 'git archive "$0" | tar -x -C "$1"', RELEASE, checkout], { cwd: ROOT });
+  execFileSync('sh', ['-c', 'git archive "$0" | tar -x -C "$1"', PREVIOUS_RELEASE.commit, checkout], { cwd: ROOT });
   await dockerOk('build', '-t', RELEASED_IMAGE, '-f', join(checkout, 'deploy/Dockerfile'), checkout);
   unpack(checkout, RELEASED_IMAGE, first);
   await first.tool('setup');
@@ -117,7 +108,7 @@ async function installRelease(first: Machine, outside: OutsideServers, checkout:
   first.edit('fleet/clusters.yaml', 's3://CHANGE-ME', `s3://backups\n    endpoint: ${outside.s3Url}`);
   first.edit('fleet/clusters.yaml', /\[https:\/\/CHANGE-ME.*/s, `${JSON.stringify(outside.endpoints)}\n`);
   await first.up();
-  await store(first, outside, 'under 0.7');
+  await store(first, outside, 'before the upgrade');
 }
 
 /** Writes a value, and waits until the bucket has it. */
@@ -134,7 +125,7 @@ async function store(at: Machine, outside: OutsideServers, value: string, cluste
 
 async function upgrade(first: Machine): Promise<void> {
   unpack(ROOT, IMAGE, first);
-  first.edit('.env', /$/, `TZ=${ZONE}\n`);
+  first.edit('.env', /^TZ=.*/m, `TZ=${ZONE}`);
   await first.up();
   const status: unknown = JSON.parse(await first.tool('cli', 'status', '-o', 'json'));
   expect(status).toMatchObject({ clusters: [{ schedules: { timezone: 'UTC' } }] });

@@ -10,7 +10,7 @@ import { Platform, WAIT } from './platform.ts';
 import { NODE_TIMEOUT_MS, startRealNode, type RealNode } from './start-node.ts';
 import { closedEgress, memberHosts, tenantEtcd, tenantLimits, type TenantEtcd } from './tenant-objects.ts';
 
-/** A checkout of an earlier version. The test then installs that one first, and upgrades it. */
+/** A checkout of the previous release. The test then installs that one first, and upgrades it. */
 const EARLIER = process.env['ETCD_OPS_TEST_EARLIER'];
 const OPTIONS = { ...skipFor(missingRealNode()), timeout: NODE_TIMEOUT_MS };
 const EXAMPLE = 'deploy/examples/statefulset/README.md';
@@ -108,14 +108,12 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
   });
 
   test(
-    'is upgraded from an earlier version without a gap',
+    'is upgraded from the previous release without a gap',
     skipFor(EARLIER ? undefined : 'no ETCD_OPS_TEST_EARLIER'),
     async () => {
       await platform.apply('shop', task('planned-earlier', { restore: { statefulSetName: 'locks' } }));
-      const planned = await platform.until(
-        'shop/etcdtasks/planned-earlier',
-        ({ phase, message = '' }) => phase === 'AwaitingApproval' || message.includes('allowOtherCluster'),
-      );
+      const planned = await platform.untilPhase('shop/etcdtasks/planned-earlier', 'Failed');
+      expect(planned.message).toContain('allowOtherCluster');
       const before = await platform.put('shop', '/orders/1000', 'before');
       await platform.upgrade('--set fleet.nats.tls=true --set operator.outsideEndpoints=false');
 
@@ -124,20 +122,9 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
       expect(restorable!.fromRevision).toBeLessThan(before);
       await store('billing', '/rates/eur', '1.07');
 
-      // A recent release refuses that task at once, and the upgrade must not revive it.
-      if (planned.phase === 'Failed') {
-        const { phase, message } = planned;
-        expect(await platform.statusOf('shop/etcdtasks/planned-earlier')).toMatchObject({ phase, message });
-        return;
-      }
-      // A plan of 0.3 has not asked whose StatefulSet it is. Its Job can have neither other limits nor a label.
-      await node.shell(`kubectl -n shop delete limitrange/tenant resourcequota/tenant networkpolicy/closed`);
-      await platform.approve('shop/etcdtasks/planned-earlier');
-      expect((await platform.untilPhase('shop/etcdtasks/planned-earlier', 'Failed')).message).toMatch(
-        /allowOtherCluster.*has not stopped etcd/,
-      );
-      await node.apply(...tenantLimits('shop', SHOP_PODS + 1));
-      await platform.apply('shop', ...closedEgress());
+      // The upgrade must not revive the refused task.
+      const { phase, message } = planned;
+      expect(await platform.statusOf('shop/etcdtasks/planned-earlier')).toMatchObject({ phase, message });
     },
   );
 

@@ -36,10 +36,8 @@ export class Platform {
   /** Installs the chart of this checkout, or of another. */
   async install(checkout = '.', flags = ''): Promise<void> {
     const command = filledIn(commandOf('helm', 'helm install'), { [CHART]: `"$CHECKOUT"/${CHART}` });
-    // The chart of 0.3 has no preset.
-    const known = checkout === '.' ? command : command.replace('--set preset=recommended ', '');
     const variables = { ENDPOINT: STORE.endpoint, PUBLIC_KEY: AGE_KEY.recipient, CHECKOUT: checkout };
-    await this.node.shell(`${known} ${flags}`, { variables });
+    await this.node.shell(`${command} ${flags}`, { variables });
     await this.helm('kubectl -n etcd-ops wait deployment');
     await this.helm('kubectl -n etcd-ops wait etcdstore');
   }

@@ -3,8 +3,8 @@ export interface CommandLine {
   /** Set if a daemon of the same release must be running during the command. */
   hasDaemon?: true;
   /**
-   * The expected exit code with the current version on both disks, if not 0. Without this check, a mistyped line would fail in every
-   * release and pass the comparison.
+   * The expected exit code with the current version on both disks, if not 0. Without this check, a mistyped line would fail in both
+   * versions and pass the comparison.
    */
   exit?: number;
 }
@@ -13,7 +13,7 @@ export function nameOf({ line, hasDaemon }: CommandLine): string {
   return hasDaemon ? `${line} (beside a daemon)` : line;
 }
 
-/** What scripts and timers run on a host of `init`. The oldest of the compared releases knows all these flags. */
+/** What scripts and timers run on a host of `init`. The previous release knows all these flags. */
 export const COMMAND_LINES: readonly CommandLine[] = [
   { line: 'backup' },
   { line: 'backup --name before-upgrade' },

@@ -1,4 +1,4 @@
-/** The optional fields and the values that reported a condition that no longer occurs. A program that reads one of them finds it absent, as it had to expect. */
+/** Optional fields and values of the previous release that reported a condition that no longer occurs. */
 export const RETIRED_FIELDS = [
   'staleWatches',
   'clusters[].startedAt',
@@ -6,7 +6,7 @@ export const RETIRED_FIELDS = [
   ...['backups-well', 'behind', 'lacks-newest', 'quota-unknown', 'unchecked'].map((value) => `verdict=${value}`),
 ];
 
-/** The records that only the services exchanged, and that every version treats as optional, and the log events of conditions that no longer occur. */
+/** Optional records that only the services exchanged, and log events of conditions that no longer occur. */
 export const RETIRED_RECORDS = [
   'message Owner lost startedAt',
   'message Capture start is gone',
