@@ -62,7 +62,6 @@ set -- erase
 %files
 %dir /etc/etcd-ops
 /usr/bin/etcd-ops
-/usr/lib/etcd-ops
 /usr/libexec/etcd-ops
 /usr/lib/systemd/system/*
 /usr/share/etcd-ops

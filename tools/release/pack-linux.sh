@@ -64,11 +64,6 @@ cp "$root/bin/etcd-ops" "$node_home/bin/node" "$home/bin"
 cp -R "$root/tools/launch" "$home/tools"
 cp -R "$root/dist/program" "$home/dist"
 ln -s ../libexec/etcd-ops/bin/etcd-ops "$tree/usr/bin/etcd-ops"
-# Keep the paths of release 0.7 working. Each program gets its own link, because neither dpkg nor rpm can replace a folder with a link.
-for program in bin/etcd-ops bin/node libexec/nats-server; do
-  mkdir -p "$tree/usr/lib/etcd-ops/${program%/*}"
-  ln -s "../../../libexec/etcd-ops/$program" "$tree/usr/lib/etcd-ops/$program"
-done
 cp "$root"/deploy/systemd/*.service "$root"/deploy/systemd/*.timer "$tree/usr/lib/systemd/system"
 cp "$root/deploy/systemd/snapshot.env" "$root"/deploy/schemas/*.json "$tree/usr/share/etcd-ops"
 

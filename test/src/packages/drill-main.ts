@@ -30,7 +30,7 @@ const FORMATS: readonly Format[] = [
     // On Debian, the database of rpm does not know the libraries of the system.
     install: (name) => `rpm --upgrade --replacepkgs --nodeps /srv/${name}; rpm --verify --nodeps etcd-ops`,
     initFlags: '',
-    remove: 'rpm --erase etcd-ops; test ! -e /usr/lib/etcd-ops; test ! -e /usr/libexec/etcd-ops',
+    remove: 'rpm --erase etcd-ops; test ! -e /usr/libexec/etcd-ops',
   },
   {
     files: [archive, laterArchive ?? archive],

@@ -95,10 +95,7 @@ echo "settings: $(cat /etc/etcd-ops/snapshot.env)"
 start second
 until etcd-ops get second 2>/dev/null | grep -q value; do sleep 0.5; done
 echo "nats-server: $(readlink "$(nats_process)/exe")"
-for path in bin/etcd-ops lib/etcd-ops/bin/etcd-ops lib/etcd-ops/bin/node lib/etcd-ops/libexec/nats-server; do
-  "/usr/$path" --version >&2
-  echo "/usr/$path: $(realpath "/usr/$path")"
-done
+echo "/usr/bin/etcd-ops: $(realpath /usr/bin/etcd-ops)"
 
 # As with sudo: the commands find the backups and the etcd of the service by themselves.
 echo "listed without flags: $(etcd-ops list -o json | grep -q '"key":' && echo yes)"
@@ -123,4 +120,4 @@ dpkg --purge etcd-ops >&2 2>/tmp/purge.log
 echo "purge names: $(grep -o '/[a-z/]*etcd-ops stays\?' /tmp/purge.log | tr '\n' ' ')"
 [ "$before" = "$(cd /var/lib/etcd-ops && find . -type f -exec sha256sum {} + | sort | sha256sum)" ] && echo 'purged: backups are as before'
 # shellcheck disable=SC2012 # names of our own
-echo "left: $(ls -d /usr/bin/etcd-ops /usr/lib/etcd-ops /usr/libexec/etcd-ops /var/cache/etcd-ops /etc/etcd-ops/* 2>/dev/null | tr '\n' ' ')"
+echo "left: $(ls -d /usr/bin/etcd-ops /usr/libexec/etcd-ops /var/cache/etcd-ops /etc/etcd-ops/* 2>/dev/null | tr '\n' ' ')"
