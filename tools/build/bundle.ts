@@ -27,7 +27,7 @@ const OSS_SDK = {
 
 /** Matches the modules that every command loads, including the command definitions. They are bundled into one file instead of a hundred. */
 const BASE =
-  /\/packages\/(?:cli\/src\/(?:options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|commands\/command-list)|core\/src\/(?:storage\/providers\/providers|operations\/retention\/policy)|texts\/src\/parse\/(?:values|endpoints|paths|locations|old-locations|service-names)|texts\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
+  /\/packages\/(?:cli\/src\/(?:options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|commands\/command-list)|core\/src\/(?:storage\/providers\/providers|operations\/retention\/policy)|texts\/src\/parse\/(?:values|endpoints|paths|locations|local-repositories|service-names)|texts\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
 
 /** Number of bundles kept, for processes that still run from older ones. */
 const KEPT = 5;

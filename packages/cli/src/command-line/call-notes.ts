@@ -36,8 +36,8 @@ export function variablesForFlags(environment: Environment): string[] {
 /** Returns the notes about individual settings, such as the exact time that `10m` means, or the warning for an unsafe flag. */
 export function notesOnSettings({ options, settings }: ResolvedOptions): LocalizedText[] {
   // `origin` names the flag, variable or line that set the option. Each setting gets at most one note.
-  return [...settings.values()].flatMap(({ named: { key, flag }, origin, written, time }) => {
-    if (time !== undefined) return understoodTime(`${origin} "${written}"`, time, options) ?? [];
+  return [...settings.values()].flatMap(({ named: { key, flag }, origin, text, time }) => {
+    if (time !== undefined) return understoodTime(`${origin} "${text}"`, time, options) ?? [];
     if (flag.kind === 'unneeded') {
       return {
         en: `${origin} is not needed and has no effect: ${flag.en}.`,

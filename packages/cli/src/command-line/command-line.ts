@@ -10,7 +10,6 @@ import {
   type Environment,
   type OptionSources,
   readGivenSettings,
-  type ResolvedOptions,
   type Settings,
 } from '../options/resolve-options.ts';
 import type { SavedOptions } from '../options/saved-options.ts';
@@ -74,7 +73,7 @@ export async function completeCall(
   const resolved = completeSettings(call.settings, { flags, file, ...reader });
   const { options, settings } = resolved;
   const commandProblems = command.check?.({ options, argument, given, environment, file, ...reader }) ?? [];
-  const locations = await splitLocations(resolved);
+  const locations = settleLocations(resolved);
   const problems = [...earlierProblems, ...resolved.problems, ...commandProblems, ...locations.problems];
   if (problems.length > 0) throw new UsageError(problems);
 
@@ -103,11 +102,6 @@ function describeFile({ path, role, daemonStateDir }: SavedSettings, settings: S
 
 async function loadValueReader(hasValues: boolean): Promise<Pick<OptionSources, 'read'>> {
   return hasValues ? { read: (await import('./core-values.ts')).readValue } : {};
-}
-
-async function splitLocations(resolved: ResolvedOptions): Promise<ReturnType<typeof settleLocations>> {
-  if (resolved.settings.size === 0) return { problems: [], warnings: [] };
-  return settleLocations(resolved, (await import('./core-values.ts')).encodeClusterName);
 }
 
 async function describeUnknownFlags(spellings: readonly string[], command: Command): Promise<UsageProblem[]> {

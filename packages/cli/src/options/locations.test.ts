@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { tempDir } from '@etcd-ops/test-kit';
@@ -7,7 +7,7 @@ import type { Command } from './define-command.ts';
 import { copyCommand } from '../copy/copy-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
-import { oldBucket, parseLocation } from '@etcd-ops/texts/parse';
+import { parseLocation } from '@etcd-ops/texts/parse';
 import { localize, UsageError, ValueError } from '@etcd-ops/texts';
 import { exportCommand } from '../layouts/export-command.ts';
 
@@ -141,20 +141,8 @@ describe('on the command line', () => {
   });
 });
 
-describe('a folder whose literal name an earlier version used', () => {
+describe('a folder with backups whose name is a mistyped bucket', () => {
   const repository = (folder: string): void => void mkdirSync(join(folder, 'prod', 't00000001'), { recursive: true });
-
-  test('is refused with the command that uses its backups', async () => {
-    await using dir = tempDir();
-    for (const written of ['~/backups', 's3://b/p']) {
-      const now = join(dir.path, 'elsewhere');
-      expect(oldBucket(written, now, dir.path)).toBeUndefined();
-      repository(join(dir.path, written));
-      expect(oldBucket(written, now, dir.path)?.remedy.en).toContain(
-        `To keep using the existing backups, pass --bucket ./${written}.`,
-      );
-    }
-  });
 
   test.each(['s3：//etcd', 'arn:aws:s3:::etcd', 'acme.blob.core.windows.net/etcd'])(
     'stays in use with a warning if it is named %s',
@@ -168,25 +156,4 @@ describe('a folder whose literal name an earlier version used', () => {
       });
     },
   );
-
-  test('must be renamed when its name contains a line end', async () => {
-    await using dir = tempDir();
-    const written = `${dir.path}/crb\r`;
-    repository(written);
-    const found = await remedyOf(snapshotCommand, [], { ETCD_OPS_BUCKET: written });
-    expect(found).toContain(`mv $'${dir.path}/crb\\r' ${dir.path}/crb-old`);
-  });
-
-  test('may also belong to a cluster with quotes around its name', async () => {
-    await using dir = tempDir();
-    mkdirSync(join(dir.path, '=22prod=22', 't00000001'), { recursive: true });
-    const line = ['--bucket', dir.path, '--cluster-name', '"prod"'];
-    expect(await remedyOf(snapshotCommand, line)).toContain(
-      `mv ${dir.path}/=22prod=22 ${dir.path}/prod. To read these backups, use --cluster-name =22prod=22.`,
-    );
-    writeFileSync(join(dir.path, 'prod'), '');
-    expect(await optionsOf(snapshotCommand, ['--bucket', dir.path, '--cluster-name', 'prod'])).toMatchObject({
-      clusterName: 'prod',
-    });
-  });
 });

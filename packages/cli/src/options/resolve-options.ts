@@ -36,11 +36,9 @@ export interface Setting {
   readonly source: SettingSource;
   /** Names the source in messages: `--bucket`, `ETCD_OPS_BUCKET` or `bucket (etcd-ops.yaml, line 3)`. */
   readonly origin: string;
-  /** The value as the user wrote it, including quotes and blanks around it. For a repeated flag, this is the final value. */
-  readonly written: string;
   /** The parsed value. It is absent if the value is invalid. */
   readonly value?: unknown;
-  /** Like `written`, but without surrounding quotes and blanks. It is absent if the value is invalid. */
+  /** The value as the user wrote it, without surrounding quotes and blanks. It is absent if the value is invalid. */
   readonly text?: string;
   /** The value of a time, with its zone. */
   readonly time?: TypedTime;
@@ -165,7 +163,7 @@ function readFlag(named: NamedFlag, given: readonly GivenValue[], read: OptionSo
   const values = onLine.map(({ spelling, text }) => ({ origin: spelling, text: clean(text, named, read) }));
   const texts = values.map(({ text }) => text);
   const problems = contradictions(named, values);
-  return parseSetting({ named, source: 'flag', origin: last.spelling, written: last.text, problems }, texts);
+  return parseSetting({ named, source: 'flag', origin: last.spelling, problems }, texts);
 }
 
 function readVariable(named: NamedFlag, environment: Environment, read: OptionSources['read']): Setting | undefined {
@@ -177,15 +175,14 @@ function readVariable(named: NamedFlag, environment: Environment, read: OptionSo
   const { origin, text } = values[0];
   // The first variable wins, but `contradictions` expects the winner last.
   const problems = contradictions(named, values.toReversed());
-  return parseSetting({ named, source: 'variable', origin, written: environment[origin]!, problems }, [text]);
+  return parseSetting({ named, source: 'variable', origin, problems }, [text]);
 }
 
 function readFileValue(named: NamedFlag, file: readonly FileValue[], read: OptionSources['read']): Setting | undefined {
   const found = file.findLast((value) => value.key === named.key);
   if (found === undefined) return undefined;
   const texts = found.texts.map((text) => clean(text, named, read));
-  const written = found.texts.at(-1) ?? '';
-  return parseSetting({ named, source: 'file', origin: found.where, written, problems: [] }, texts);
+  return parseSetting({ named, source: 'file', origin: found.where, problems: [] }, texts);
 }
 
 function clean(text: string, { flag }: NamedFlag, read: OptionSources['read']): string {

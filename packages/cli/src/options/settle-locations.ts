@@ -1,14 +1,6 @@
-import { join, resolve } from 'node:path';
-import type { encodeClusterName } from '@etcd-ops/core';
+import { resolve } from 'node:path';
 import type { StoreProvider } from '@etcd-ops/core/providers';
-import {
-  describeMistakenFolder,
-  intendedBucket,
-  oldBucket,
-  oldRepository,
-  parseLocation,
-  type BucketLocation,
-} from '@etcd-ops/texts/parse';
+import { describeMistakenFolder, intendedBucket, parseLocation, type BucketLocation } from '@etcd-ops/texts/parse';
 import { invalidValueProblem, type ResolvedOptions } from './resolve-options.ts';
 import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/texts';
 
@@ -26,10 +18,10 @@ const LOCATION_KEYS = [
  * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. If a value looks like a
  * remote bucket but is interpreted as a local directory, the function warns, and saves the presumed bucket in `storeMistakenFor`.
  */
-export function settleLocations(
-  { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
-  encode: typeof encodeClusterName,
-): { problems: UsageProblem[]; warnings: LocalizedText[] } {
+export function settleLocations({ options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>): {
+  problems: UsageProblem[];
+  warnings: LocalizedText[];
+} {
   const problems: UsageProblem[] = [];
   const warnings: LocalizedText[] = [];
   for (const keys of LOCATION_KEYS) {
@@ -57,11 +49,6 @@ export function settleLocations(
       else if (location.account !== undefined && location.account !== options['storeAccount']) {
         throw accountConflict(location.account);
       }
-      // Earlier versions read some paths differently, such as `~/b` without expanding `~`. It is a problem if that directory has backups.
-      const oldPathProblem = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
-      if (oldPathProblem !== undefined && (givenProvider === undefined || givenProvider === 'Local')) {
-        problems.push(oldPathProblem);
-      }
       options[keys.bucket] = bucket;
       if (hasOwnProvider) options[keys.provider] = provider;
       if (folder === undefined) continue;
@@ -73,8 +60,7 @@ export function settleLocations(
       problems.push(invalidValueProblem(given.origin, [bucketText], error));
     }
   }
-  const rawNameProblem = problems.length === 0 ? findBackupsUnderRawName({ options, settings }, encode) : undefined;
-  return { problems: rawNameProblem === undefined ? problems : [...problems, rawNameProblem], warnings };
+  return { problems, warnings };
 }
 
 function guessRemoteBucket(options: ResolvedOptions['options'], bucketText: string, store: string): string | undefined {
@@ -104,23 +90,6 @@ function settleAccount(
   }
   options[`${store}Account`] = account;
   if (endpoint !== undefined) options[`${store}Endpoint`] ??= endpoint;
-}
-
-/** Finds backups under the cluster name as it was typed. Earlier versions kept quotes and blanks as part of the name. */
-function findBackupsUnderRawName(
-  { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
-  encode: typeof encodeClusterName,
-): UsageProblem | undefined {
-  const { bucket, clusterName, storageProvider } = options;
-  const written = settings.get('clusterName')?.written;
-  if (storageProvider !== 'Local' || typeof bucket !== 'string' || typeof clusterName !== 'string') return undefined;
-  if (written === undefined || written === clusterName || !written.isWellFormed()) return undefined;
-  try {
-    return oldRepository(join(resolve(bucket), encode(written)), join(resolve(bucket), encode(clusterName)));
-  } catch {
-    // The name is not a valid directory name, so there are no backups under it. The invalid name is reported later, where it is used.
-    return undefined;
-  }
 }
 
 function folderConflict(bucketText: string): ValueError {

@@ -1,5 +1,5 @@
 /** Reads saved settings from a configuration file, from the service's environment file, or from a file that `init` is about to write. */
-import { encodeClusterName, readValue } from '@etcd-ops/core';
+import { readValue } from '@etcd-ops/core';
 import { UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { DAEMON_COMMAND, type SnapshotOptions } from '../daemon/snapshot-flags.ts';
 import type { SavedSettings } from '../options/call.ts';
@@ -63,7 +63,7 @@ export function resolveDaemonOptions(
   earlierProblems: readonly UsageProblem[] = [],
 ): SnapshotOptions {
   const resolved = completeSettings(variables, { flags: flagsOf(DAEMON_COMMAND), file, read: readValue });
-  const problems = [...earlierProblems, ...resolved.problems, ...settleLocations(resolved, encodeClusterName).problems];
+  const problems = [...earlierProblems, ...resolved.problems, ...settleLocations(resolved).problems];
   if (problems.length > 0) throw new UsageError(problems);
   const { config: _, ...options } = resolved.options;
   return options as SnapshotOptions;

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { readValue, STORE_PROVIDERS } from '@etcd-ops/core';
-import { intendedBucket, oldBucket, parseLocation } from '@etcd-ops/texts/parse';
+import { intendedBucket, parseLocation } from '@etcd-ops/texts/parse';
 import { ValueError } from '@etcd-ops/texts';
 import type { SpecFault } from '../run/spec-faults.ts';
 import { type Path, valueAt, withValueAt } from './value-paths.ts';
@@ -51,13 +51,6 @@ function parseStoreLocation(
       en: `${text} names a local folder, but the other store settings apply only to a remote store; write ${intended}.`,
       zh: `${text} 指的是本机目录，而其他设置属于远程存储；请写 ${intended}。`,
     });
-  }
-  // Earlier versions did not expand the `~` in a path such as `~/b`, and wrote to a directory that is literally named `~`. Look for backups
-  // in that directory, because etcd-ops would no longer find them under the expanded path.
-  const unexpandedBucket = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
-  if (unexpandedBucket !== undefined) {
-    const { message, remedy } = unexpandedBucket;
-    throw new ValueError({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
   }
   if (folder !== undefined && prefix !== undefined) {
     throw new ValueError({

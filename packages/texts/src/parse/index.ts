@@ -1,5 +1,5 @@
 export { parseEndpoints } from './endpoints.ts';
-export { containsRepositories, isRepository, oldBucket, oldRepository } from './old-locations.ts';
+export { containsRepositories, isRepository } from './local-repositories.ts';
 export { parsePath } from './paths.ts';
 export { describeMistakenFolder, intendedBucket, parseLocation, type BucketLocation } from './locations.ts';
 export { PROCESSES, SERVICES, type ServiceName } from './service-names.ts';

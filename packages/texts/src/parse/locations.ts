@@ -9,7 +9,7 @@ import {
 import { refuseControl, parsePath } from './paths.ts';
 import { ValueError } from '../usage-error.ts';
 import type { LocalizedText } from '../language.ts';
-import { containsRepositories } from './old-locations.ts';
+import { containsRepositories } from './local-repositories.ts';
 import { azureAccount, intendedLocation, isServerAddress, isStoreAddress } from './store-addresses.ts';
 
 export interface BucketLocation {
