@@ -5,7 +5,7 @@ import { STATE_BUCKET } from './names.ts';
 
 /**
  * The key in the NATS state bucket that records which notification channels are failing. The key begins with `notify`, because the NATS
- * permissions of etcd-ops 0.5 already let schedulers write keys with that prefix.
+ * permissions let schedulers write keys with that prefix.
  */
 const KEY = 'notify.delivery';
 

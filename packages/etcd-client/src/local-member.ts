@@ -53,8 +53,8 @@ async function resolveLoopbacks(host: string): Promise<string[]> {
 }
 
 /**
- * Checks whether an address belongs to this host by binding to the address. Node's `networkInterfaces` needs a netlink socket, which the
- * systemd units of etcd-ops 0.10 and earlier forbid.
+ * Checks whether an address belongs to this host by binding to the address. Node's `networkInterfaces` needs a netlink socket, which a
+ * systemd unit may forbid.
  */
 async function canBind(address: string, family: number): Promise<boolean> {
   await using socket = createSocket(family === 6 ? 'udp6' : 'udp4');

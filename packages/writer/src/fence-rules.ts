@@ -60,7 +60,7 @@ export interface FenceEvidence {
   /**
    * The content of the fence file, and the time since any lease was last renewed. Only the periodic check in `fence-review.ts` sets this.
    */
-  saved?: { reason: FenceReason; isProven: boolean; otherSilentMs: number; isOtherOnLoopback: boolean };
+  saved?: { reason: FenceReason; otherSilentMs: number; isOtherOnLoopback: boolean };
   /** True if there is no fence file, or if the file does not yet record the cluster id of a diverged etcd. */
   isDivergenceNew?: boolean;
   /** This host was active until another daemon took over, and the local etcd differs from the backups. */
@@ -189,10 +189,9 @@ function backsUpRejectedHistory({ isTimelineRejected, rows }: FenceEvidence): bo
   return isTimelineRejected === true && (rows === 'same' || rows === 'unknown');
 }
 
-/** Returns whether a fence file has expired. A file that version 0.6 created on an unconfirmed suspicion expires at once. */
+/** Returns whether a fence file has expired. */
 function hasExpired({ saved, rows }: FenceEvidence): boolean {
   if (saved === undefined) return false;
-  if (!saved.isProven) return true;
   if (saved.reason === 'diverged') return rows === 'same';
   // A clone's fence expires once the other host has been silent for longer than a reboot takes.
   return saved.otherSilentMs >= (saved.isOtherOnLoopback ? SLOW_REBOOT_MS : ORIGINAL_BOOT_MS);

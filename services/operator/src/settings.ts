@@ -38,7 +38,7 @@ export const operatorSettings = z.object({
     'The maximum size in bytes of the changes that wait in NATS to be uploaded, for each EtcdBackup. JetStream reserves this space.',
   ),
   // This limit must be configured, because a pod cannot see the size limit of its emptyDir, and the kubelet evicts a pod that exceeds that
-  // size limit. The manifests of version 0.5 give the emptyDir 64 MiB.
+  // size limit. The default fits an emptyDir of 64 MiB.
   operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
     'Before a restore, the operator unpacks the full snapshot in TMPDIR to check the etcd passwords in the backup. This setting is the maximum size of a snapshot that is unpacked for that check.',
   ),

@@ -331,7 +331,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     for (const { task, warnings } of await checks) {
       expect([task.refusal, warnings]).toEqual([undefined, [expect.stringContaining('could not be fully checked')]]);
     }
-    // A restorer of 0.5 would ignore the refusal, and run a restore whose reply has said that it failed.
+    // A restorer that knows only earlier task versions would ignore the refusal, and run a restore whose reply has said that it failed.
     const refused = await preflightRestore(request, hostOf(failing('NO_BACKUP')), signal);
     expect(refused.task).toMatchObject({ version: 8, refusal: { code: 'NO_BACKUP' } });
     await expect(accept({ allMembers: true }, hosts[1])).rejects.toMatchObject({ code: 'STORE_FAILED' });

@@ -108,8 +108,7 @@ async function readTaskState(
       ? { ...pending, state: 'unknown', attempts: 0 }
       : { ...base, ...progressFields, ...justEnded };
   }
-  const recorded =
-    attempt?.value.taskId === id ? recordedState(attempt.value, progress, context.clock.now()) : undefined;
+  const recorded = attempt?.value.taskId === id ? recordedState(attempt.value, context.clock.now()) : undefined;
   if (recorded !== undefined) return { ...pending, ...recorded };
   if (progress !== undefined) return { ...pending, state: 'running', attempts: 0 };
   // A restore that no worker has started before its deadline has failed.
@@ -121,14 +120,10 @@ async function readTaskState(
 /** Returns the state of a job that a worker has postponed, or whose previous attempt has failed. */
 function recordedState(
   { attempts: count, failure, waitingFor, updatedAt }: Attempt,
-  progress: JobAnswer['progress'],
   nowMs: number,
 ): Pick<JobAnswer, 'state' | 'attempts' | 'failure' | 'waitingFor'> | undefined {
   const state = { state: count > 0 ? 'retrying' : 'waiting', attempts: count, ...(failure && { failure }) } as const;
-  // In etcd-ops 0.5, a worker does not update the record of attempts when it starts a task. A progress message that is newer than that
-  // record therefore shows that the task has started.
-  const hasStarted = progress !== undefined && Date.parse(progress.at) > Date.parse(updatedAt);
-  if (waitingFor === undefined || hasStarted) return count > 0 ? state : undefined;
+  if (waitingFor === undefined) return count > 0 ? state : undefined;
   // A worker renews the reason for waiting regularly. If it has stopped doing so, the reason no longer applies.
   const isStale = nowMs - Date.parse(updatedAt) > 2 * WAIT_RECORD_MS;
   return { ...state, waitingFor: isStale ? waitingForWorker(updatedAt) : waitingFor };

@@ -119,7 +119,7 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
         zh: '有多个成员时，请在 name 或 dataDirs 中说明目录属于哪个成员，或给出 allMembers',
       });
     }
-    // Keep the path exactly as written if the request uses only the fields of etcd-ops 0.5 and earlier.
+    // Keep the path exactly as written if the request names nothing but the data directory.
     if (walDir === undefined && peerUrls === undefined) return [{ member: names[0]!, dataDir }];
   }
   const relativePath = [dataDir, walDir ?? dataDir].find((path) => !isAbsolute(path));

@@ -1,6 +1,6 @@
 import { WAIT_RECORD_MS, type Attempt, type StandingFailure } from '@etcd-ops/bus';
 
-/** A waiting task's record is ignored after this time, because etcd-ops 0.5 does not delete it. The limit allows for clock skew. */
+/** A waiting task's record is ignored after this time, because no worker renews it any more. The limit allows for clock skew. */
 const WAIT_RECORD_AGE_MS_MAX = 10 * WAIT_RECORD_MS;
 
 /** Returns the current failure of a task that is being retried or waits for its store, for status reports. */

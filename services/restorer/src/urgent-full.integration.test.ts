@@ -7,18 +7,15 @@ import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { acceptSnapshot } from './accept-request.ts';
 
-const REQUEST_OF_0_7 = snapshotRequestSchema.omit({ urgent: true });
-
 test.for([
-  { full: 'an ordinary full is paced', isRecovery: false, request: snapshotRequestSchema, isPaced: true },
-  { full: 'that of a recovery is not', isRecovery: true, request: snapshotRequestSchema, isPaced: false },
-  { full: 'services of 0.7 still take that one', isRecovery: true, request: REQUEST_OF_0_7, isPaced: true },
-])('$full', skipFor(missingServers()), async ({ isRecovery, request, isPaced }) => {
+  { full: 'an ordinary full is paced', isRecovery: false, isPaced: true },
+  { full: 'that of a recovery is not', isRecovery: true, isPaced: false },
+])('$full', skipFor(missingServers()), async ({ isRecovery, isPaced }) => {
   await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });
   const context = await fixture.createContext('restorer');
   const endpoint = apiEndpoint({
     name: 'snapshot',
-    request,
+    request: snapshotRequestSchema,
     answer: snapshotAnswerSchema,
     handler: (asked, { signal }) => acceptSnapshot(asked, context, signal),
   });

@@ -138,7 +138,7 @@ function addDeltas(growth: Growth, deltas: StoredDeltas): void {
 
 type Uploaded = Pick<TaskSummary<'full' | 'delta'>, 'revision' | 'bytes' | 'plainBytes'>;
 
-/** Uploaders of version 0.2 do not report the uncompressed size of deltas, so the stored size takes its place. */
+/** If a summary has no uncompressed size, the stored size takes its place. */
 function sizesOf({ revision = 0, bytes = 0, plainBytes = bytes }: Uploaded): Omit<StoredDeltas, 'objects'> {
   return { revision, storedBytes: bytes, plainBytes };
 }

@@ -54,8 +54,8 @@ export class RecipientChanges {
   }
 
   /**
-   * Returns whether the last full snapshot was encrypted to outdated recipients, so that a new one is due. Uploaders up to version 0.5
-   * record no digest of the recipients. Their snapshots are treated as outdated only if this scheduler has seen the recipients change.
+   * Returns whether the last full snapshot was encrypted to outdated recipients, so that a new one is due. A snapshot without
+   * a digest of its recipients is treated as outdated only if this scheduler has seen the recipients change.
    */
   isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
     const digest = readSummary('full', summary).encryptionDigest;

@@ -21,11 +21,8 @@ export const TOUCH_EVERY_MS = 20_000;
  * the clocks of hosts that share a volume may differ by minutes.
  */
 const SILENCE_MS_MAX = 10 * 60_000;
-/** Replaces `SILENCE_MS_MAX` for older etcd-ops versions, which never touch their directories. It is longer than the longest upload. */
-const OLD_SILENCE_MS_MAX = 24 * 3_600_000;
 
 const DIRECTORY_NAME = /^uploader-(?<namespace>[0-9a-f]{12})-(?<pid>\d+)-(?<startedMs>\d+)-[0-9a-f-]+$/;
-const OLD_DIRECTORY_NAME = /^uploader-\d+-\d+-[0-9a-f-]+$/;
 
 export async function thisOwner(): Promise<SpoolOwner> {
   const startedMs = Math.round(performance.timeOrigin);
@@ -41,11 +38,10 @@ export async function isAbandoned(name: string, path: string, self: SpoolOwner, 
   const owner = DIRECTORY_NAME.exec(name)?.groups;
   if (owner?.['namespace'] === self.namespace) return !isAlive(Number(owner['pid']), Number(owner['startedMs']), self);
   // The directory is not a spool directory at all.
-  if (owner === undefined && !OLD_DIRECTORY_NAME.test(name)) return false;
-  const limitMs = owner === undefined ? OLD_SILENCE_MS_MAX : SILENCE_MS_MAX;
+  if (owner === undefined) return false;
   // A directory that disappeared meanwhile was removed by another process.
   const stats = await stat(path).catch(() => undefined);
-  return stats !== undefined && nowMs - stats.mtimeMs > limitMs;
+  return stats !== undefined && nowMs - stats.mtimeMs > SILENCE_MS_MAX;
 }
 
 function isAlive(pid: number, startedMs: number, self: SpoolOwner): boolean {

@@ -29,16 +29,15 @@ describe('Spool', () => {
     await using dir = tempDir();
     const elsewhere = 'uploader-0123456789ab';
     const minutesAgo = { [`${elsewhere}-1-100-abc`]: 9, [`${elsewhere}-${process.pid}-100-abc`]: 0 };
-    const gone = { [`${elsewhere}-2-100-abc`]: 11, [`uploader-${process.ppid}-100-abc`]: 25 * 60 };
-    // Created by a version without namespaces in the name; its upload may still be running after hours.
-    const older = { [`uploader-${2 ** 22 + 5}-100-abc`]: 60 };
-    for (const [name, minutes] of Object.entries({ ...minutesAgo, ...gone, ...older })) {
+    const gone = { [`${elsewhere}-2-100-abc`]: 11 };
+    const foreign = { 'uploader-notes': 25 * 60 };
+    for (const [name, minutes] of Object.entries({ ...minutesAgo, ...gone, ...foreign })) {
       mkdirSync(dir.file(name));
       const at = new Date(Date.now() - minutes * 60_000);
       utimesSync(dir.file(name), at, at);
     }
     await using spool = await Spool.open(dir.path);
-    const left = [...Object.keys({ ...minutesAgo, ...older }), basename(spool.directory)];
+    const left = [...Object.keys({ ...minutesAgo, ...foreign }), basename(spool.directory)];
     expect(readdirSync(dir.path).toSorted()).toEqual(left.toSorted());
   });
 

@@ -13,8 +13,8 @@ function variable(what: string, { name }: Role): string {
   return `ETCD_OPS_NATS_${what}_${name.replaceAll('-', '_').toUpperCase()}`;
 }
 
-/** The roles of release 0.2. Never add a role here, because a deployment of 0.2 does not set an environment variable for it. */
-const ROLES_OF_0_2 = new Set([...ROLES_OF_FIRST_VERSION, 'mirror', 'reader-ops', 'gateway', 'gateway-writer']);
+/** The roles that the ready-made files enable. Never add a role here, because existing deployments do not set an environment variable for it. */
+const ENABLED_ROLES = new Set([...ROLES_OF_FIRST_VERSION, 'mirror', 'reader-ops', 'gateway', 'gateway-writer']);
 
 /**
  * Returns a function that wraps each user in marker comments, so that enable-roles.sh can enable or disable the user.
@@ -22,7 +22,7 @@ const ROLES_OF_0_2 = new Set([...ROLES_OF_FIRST_VERSION, 'mirror', 'reader-ops',
  * One file cannot suit two releases, because a user cannot be optional. nats-server fails at the first variable that is not set, and a
  * value in the file would override the environment (conf/parse.go, lookupVariable). So setting more environment variables never adds users.
  *
- * The generated file enables the users of release 0.2, instead of fewer users. A missing user would go unnoticed until it connects, whereas
+ * The generated file enables the users of `ENABLED_ROLES`, instead of fewer users. A missing user would go unnoticed until it connects, whereas
  * nats-server reports a missing variable at startup.
  */
 function switchable(what: string): (role: Role, lines: string[]) => string[] {
@@ -34,7 +34,7 @@ function switchable(what: string): (role: Role, lines: string[]) => string[] {
     );
     return [
       `      # if ${name}`,
-      ...(ROLES_OF_0_2.has(role.name) ? hinted : hinted.map((line) => `#off${line}`)),
+      ...(ENABLED_ROLES.has(role.name) ? hinted : hinted.map((line) => `#off${line}`)),
       '      # end',
     ];
   };

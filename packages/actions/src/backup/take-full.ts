@@ -107,13 +107,7 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
 
 /** Requests a full snapshot from the services. During a recovery, the request is marked as urgent. */
 export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
-  try {
-    if (isRecovery()) return await requestSnapshot(bus, { cluster, kind: 'full', urgent: true });
-  } catch (error) {
-    // Services up to version 0.7 reject `urgent` with this error. The request is then sent without that field.
-    if (!isEtcdOpsError(error, 'USAGE')) throw error;
-  }
-  return await requestSnapshot(bus, { cluster, kind: 'full' });
+  return await requestSnapshot(bus, { cluster, kind: 'full', ...(isRecovery() && { urgent: true }) });
 }
 
 async function requestSnapshot(bus: Bus, body: SnapshotRequest): Promise<SnapshotAnswer> {

@@ -56,16 +56,17 @@ export type ClientChanges = z.infer<typeof clientChangesSchema>;
 export const mirrorStatusSchema = z.object({
   name: z.string().describe('name of the mirror'),
   state: z
-    .enum(['new', 'copying', 'following', 'stalled', 'paused', 'stopped', 'promoted', 'unknown'])
-    .describe('new, copying, following, stalled (runs without progress), paused, stopped, promoted or unknown'),
+    .enum(['new', 'copying', 'following', 'stalled', 'paused', 'stopped', 'promoted'])
+    .describe('new, copying, following, stalled (runs without progress), paused, stopped or promoted'),
   reason: z
-    .enum(['foreign-write', 'not-running', 'target-full', 'no-progress', 'older-version'])
+    .enum(['foreign-write', 'not-running', 'target-full', 'no-progress'])
     .optional()
-    .describe(
-      'if stopped: foreign-write, not-running or target-full; if stalled: no-progress; if unknown: older-version',
-    ),
+    .describe('if stopped: foreign-write, not-running or target-full; if stalled: no-progress'),
   failure: z.string().optional().describe('the last error of a stalled mirror'),
-  isRunning: z.boolean().optional().describe('a mirror process sent a heartbeat in the last 10 s; absent: unknown'),
+  isRunning: z
+    .boolean()
+    .optional()
+    .describe('a mirror process sent a heartbeat in the last 10 s; absent if new or promoted'),
   ...positionSchema.partial().shape,
   leases: count.describe('number of leases that the mirror holds in the target'),
   skips: z

@@ -57,13 +57,12 @@ async function observeState(
   const { checkpoint, requests } = mirror.target;
   if (requests.promotedMs !== undefined) return { state: 'promoted' };
   if (checkpoint === undefined) return { state: 'new' };
-  // The signs of life are the mirror's heartbeats. Earlier releases send none (`givesSigns` is unset), so `isRunning` is then undefined.
+  // The signs of life are the mirror's heartbeats.
   const signs = await readSignsOfLife(keys, name);
-  const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
+  const isRunning = signs.length > 0;
   // `changedKey` is a mirrored key that another client has written in the target.
   if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };
   if (requests.paused === true) return { state: 'paused', isRunning };
-  if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };
   if (!isRunning) {
     // etcd's alarms are used only to explain why the mirror has stopped, so it is not an error if the user may not list them.
     const alarms = await keys.alarms().catch(() => []);

@@ -13,7 +13,7 @@ import {
 import { readBackupWriters } from '../restore/backup-origin.ts';
 import type { ListedBackups } from './listed-backups.ts';
 
-/** Daemons up to version 0.8 do not record how often they upload a delta, so this default interval is assumed for them. */
+/** The interval between deltas that is assumed if a writer record has none. */
 const DELTA_PERIOD_MS = 10_000;
 
 /** The writer records that the daemons of a cluster have written to its repository. A copy of the repository has no such records. */

@@ -51,7 +51,7 @@ export function required<Fact>(fact: Fact | undefined): Fact {
   });
 }
 
-/** Shows the warnings in a response to the user. Up to version 0.7, the restorer service sends no warnings with a diff or a history. */
+/** Shows the warnings in a response to the user. */
 export function receiveWarnings(
   { warnings = [], warningFacts }: Partial<SentWarnings>,
   { onHint }: RemoteReadContext,

@@ -80,7 +80,7 @@ export function recordedMemberOptions(recorded: readonly RecordedMember[]): {
   clientUrls?: string;
 } {
   const initialCluster = memberList(recorded);
-  // The recorded client URLs may be unusable: etcd-ops 0.4 did not record them, and all members may advertise localhost.
+  // The recorded client URLs may be unusable: old backups do not have them, and all members may advertise localhost.
   const urls = recorded.flatMap(({ clientUrls }) => clientUrls);
   const areUsable = recorded.every(({ clientUrls }) => clientUrls.length > 0) && new Set(urls).size === urls.length;
   if (!areUsable) return { initialCluster };

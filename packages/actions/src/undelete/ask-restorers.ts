@@ -3,8 +3,6 @@ import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { memoryOfName, withinMemory, type PlanShare } from '@etcd-ops/undo/undelete';
 import type { z } from 'zod';
-import { deletedOverNats } from '../deleted/remote-deleted.ts';
-import { idForOlderRestorer } from './older-restorers.ts';
 import { describeKey } from './plan-in-etcd.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
@@ -36,24 +34,6 @@ export async function undeleteOverNats(
   request: UndeleteRequest,
   context: RemoteUndoContext<UndeleteResult>,
   write?: string,
-): Promise<UndoPlan<UndeleteRequest, UndeleteResult>> {
-  try {
-    return await askForUndelete(request, context, write);
-  } catch (error) {
-    // An older restorer rejects the id of an accident, so retry with the id of its only deletion. Any other error is thrown again.
-    if (request.deletion === undefined) throw error;
-    const { bus, cluster } = context.restorers;
-    const options = { signal: context.signal ?? new AbortController().signal, onProgress: () => undefined };
-    const listDeletions = async () => (await deletedOverNats(bus, { cluster, limit: 0 }, options)).deletions;
-    const deletion = await idForOlderRestorer(request.deletion, error, listDeletions);
-    return await askForUndelete({ ...request, deletion }, context, write);
-  }
-}
-
-async function askForUndelete(
-  request: UndeleteRequest,
-  context: RemoteUndoContext<UndeleteResult>,
-  write: string | undefined,
 ): Promise<UndoPlan<UndeleteRequest, UndeleteResult>> {
   const { fields, withObject, ...plan } = await askRestorers('undelete', undeleteAnswerSchema, {
     ...context,
@@ -116,7 +96,7 @@ export async function askRestorers<Page extends SharedPage>(
     });
   }
   const { present = 0, leftOut, changedMeanwhile, registryPrefixes: reportedPrefixes, ...others } = answer;
-  // Version 0.2 of the restorer service uses the key prefixes from the request, and does not return them.
+  // A response without the prefixes of the API server has used those of the request.
   const registryPrefixes = reportedPrefixes ?? request.registryPrefix ?? [REGISTRY_PREFIX];
   // A response contains only the keys. The kind, namespace and name of each object are derived from its key.
   const withObject = <Entry extends { key: string }>(entry: Entry) => {

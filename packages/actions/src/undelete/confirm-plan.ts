@@ -89,10 +89,7 @@ export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): Etcd
   });
 }
 
-/**
- * Returns whether an error means that nothing was written because the approved plan is out of date. Version 0.3 of the restorer service
- * indicates this only by the error code.
- */
+/** Returns whether an error means that nothing was written because the approved plan is out of date. */
 export function isPlanOutdated(error: unknown): error is EtcdOpsError {
   if (isEtcdOpsError(error, 'UNDELETE_INCOMPLETE')) return true;
   return isEtcdOpsError(error, 'ROLLBACK_INCOMPLETE') && error.facts['plan'] === 'outdated';

@@ -19,7 +19,6 @@ export interface SentKeys {
   }[];
   /** Maps each lease to its TTL, if a backup has recorded it. */
   ttlSeconds: Record<string, number | undefined>;
-  /** Version 0.2 of the restorer service does not send the following fields. */
   registryPrefixes?: readonly string[];
   clusterIds?: readonly string[];
   time?: SavedKeys['time'];

@@ -57,8 +57,8 @@ export function namesEach({ keys, objectName, kind }: UndeleteRequest): boolean 
 }
 
 /**
- * Copies the request fields in `names` that are set in `source`. False booleans are omitted, because earlier releases of the restorer
- * service reject fields that they do not know, even if the value is false.
+ * Copies the request fields in `names` that are set in `source`. False booleans are omitted, because the restorer of the previous
+ * release rejects a field that it does not know, even if the value is false.
  */
 export function requestFields(source: object, names = Object.keys(source)): UndeleteRequest {
   const fields = names.map((name) => [name, (source as Record<string, unknown>)[name]] as const);

@@ -11,8 +11,8 @@ export function noteResult(metrics: HistoryMetrics, result: TaskResult): void {
   if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
   if (!result.ok) {
-    // Create the time series for the last success even if there was none, with the value 0. The alert rules of version 0.9 compare the last
-    // failure with the last success, and would not fire if that series were missing.
+    // Create the time series for the last success even if there was none, with the value 0. A rule that compares the last failure with the
+    // last success would not fire if that series were missing.
     advance(metrics.success, { cluster, kind }, 0); // `advance` never lowers an existing value.
     return metrics.failure.set({ cluster, kind }, atSeconds);
   }

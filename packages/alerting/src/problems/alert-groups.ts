@@ -38,7 +38,7 @@ export function groupForChat(
   });
 }
 
-/** Returns the key of an alert's group. Schedulers up to version 0.5 recorded no group, so each of their alerts forms a group by itself. */
+/** Returns the key of an alert's group. An alert without a recorded group forms a group by itself. */
 function groupKey({ group, key }: LoggedAlert): string {
   return group?.key ?? key;
 }

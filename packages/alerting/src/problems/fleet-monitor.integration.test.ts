@@ -59,7 +59,7 @@ describe('the schedulers of a fleet', skipFor(missingServers()), () => {
     expect(await notificationLog.read()).toEqual([]);
   });
 
-  test('all send events, and invent no problem, with the rights of an earlier version', async () => {
+  test('all send events, and invent no problem, if NATS permissions are missing', async () => {
     const deny = '["etcdops.fleet", "$KV.etcdops_state.>"]';
     const config = `authorization { users: [{ user: old, password: old, permissions { publish { deny: ${deny} } } }] }`;
     const access = { user: 'old', pass: 'old' };

@@ -46,8 +46,8 @@ export class SenderLease {
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missedRenewals = 0;
       // Decide whether to send notifications although the lease could not be read or written. The holder of the lease keeps sending. A
-      // scheduler that has never been able to read the lease also sends. With the NATS permissions of version 0.4, no scheduler may use the
-      // lease. All schedulers then send, but their shared JetStream consumer delivers each event to only one of them.
+      // scheduler that has never been able to read the lease also sends, and so does one whose NATS user may not use the lease. Several
+      // schedulers may then send, but their shared JetStream consumer delivers each event to only one of them.
       return this.#isHeld || isNotPermitted(error) || this.#seenRevision === undefined;
     });
     if (isHeld && !this.#isHeld) this.#termCount++;

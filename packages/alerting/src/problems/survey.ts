@@ -48,7 +48,7 @@ export interface SurveyOptions {
 
 /**
  * Gathers the same reports as the console. Services that do not respond are reported as a problem.
- * @throws EtcdOpsError BUS_UNREACHABLE only if this NATS user still has the permissions of version 0.4 or earlier.
+ * @throws EtcdOpsError BUS_UNREACHABLE only if this NATS user may not request the reports.
  */
 export async function surveyServices(bus: Bus, options: SurveyOptions = {}): Promise<Survey> {
   const { confirm, isAlone = false, factsOf = (report) => Promise.resolve({ report }) } = options;

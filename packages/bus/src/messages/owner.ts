@@ -50,7 +50,7 @@ const etcdFactsSchema = z.object({
     .exactOptional(),
   /**
    * Whether the cluster has a quorum, whether its members have `equal` data, and whether it has free space (`room`) below its quota. Each
-   * is `yes`, `no` or `unknown`. Watchers up to version 0.2 do not send this field.
+   * is `yes`, `no` or `unknown`.
    */
   verdict: z
     .object({

@@ -24,7 +24,7 @@ const deletionShape = {
 /**
  * The fields that describe the plan of an undelete, and its outcome once it is applied. Keys are restored from one point in time. `returns`
  * lists the keys to write, `present` counts those that already exist unchanged, and `leftOut` lists the skipped keys. The fields from
- * `written` on are filled in after writing. Restorers of version 0.2 send only some of the fields.
+ * `written` on are filled in after writing.
  */
 export const undeleteReportShape = {
   ...timeShape,

@@ -1,9 +1,6 @@
 import { z } from 'zod';
 
-/**
- * The warnings of a reply. Each has an English text, and an id and values from which a client builds the translation. Services up to
- * version 0.2 send no ids.
- */
+/** The warnings of a reply. Each has an English text, and an id and values from which a client builds the translation. */
 export const warningsShape = {
   warnings: z.array(z.string()),
   warningFacts: z.array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) })).optional(),

@@ -321,7 +321,7 @@ function inboxOf(role: string): string {
 }
 
 /**
- * The roles that already existed in version 0.1. Every installation has secrets for these roles, in environment variables of nats-server or
+ * The roles for which every installation has secrets, in environment variables of nats-server or
  * in Compose volumes. If a newer role has no secret, it gets no NATS user, so that NATS still starts after an upgrade.
  */
 export const ROLES_OF_FIRST_VERSION: ReadonlySet<string> = new Set([

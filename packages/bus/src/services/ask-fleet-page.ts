@@ -1,4 +1,3 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messages/api/fleet-api.ts';
 import { callApi } from './call-api.ts';
@@ -11,13 +10,5 @@ export async function askFleetPage(
   bus: Bus,
   { after, confirm }: { after: string | undefined; confirm: FleetRequest['confirm'] },
 ): Promise<FleetAnswer> {
-  const ask = async (request: object) => await callApi(bus, 'fleet', request, { answer: fleetAnswerSchema });
-  if (after !== undefined || confirm === undefined) return await ask({ after });
-  try {
-    return await ask({ confirm });
-  } catch (error) {
-    if (isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
-    // Retry without `confirm`, because restorers up to version 0.5 refuse that field.
-    return await ask({});
-  }
+  return await callApi(bus, 'fleet', after === undefined ? { confirm } : { after }, { answer: fleetAnswerSchema });
 }

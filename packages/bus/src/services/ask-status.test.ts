@@ -25,12 +25,6 @@ test('the pages of a fleet become one answer', async () => {
   expect(requests[1]).toMatchObject({ after: 'a' });
 });
 
-test('a restorer of 0.5 is asked for all clusters at once', async () => {
-  const { bus, requests } = answering([failure('USAGE'), page('a')]);
-  expect(await askFleetStatus(bus)).toEqual(page('a'));
-  expect(requests[1]).toEqual({});
-});
-
 test('a stream that does not answer is awaited only where another node can take it over', async () => {
   const answers = [failure('BUS_UNREACHABLE'), page('a')];
   expect(await askFleetStatus(answering(answers, { isClustered: true }).bus)).toEqual(page('a'));

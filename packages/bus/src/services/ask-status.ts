@@ -1,4 +1,3 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
 import { statusAnswerSchema, type StatusAnswer } from '../messages/api/status-api.ts';
 import { callApi } from './call-api.ts';
@@ -12,17 +11,11 @@ const PAGE_CLUSTERS = 100;
  */
 export async function askFleetStatus(bus: Bus): Promise<StatusAnswer> {
   const ask = (request: object) => callApi(bus, 'status', request, { answer: statusAnswerSchema });
-  try {
-    const { next, ...status } = await ask({ limit: PAGE_CLUSTERS });
-    for (let after = next; after !== undefined;) {
-      const page = await ask({ limit: PAGE_CLUSTERS, after });
-      status.clusters.push(...page.clusters);
-      after = page.next;
-    }
-    return status;
-  } catch (error) {
-    // Restorers up to version 0.5 reject the pagination fields.
-    if (!isEtcdOpsError(error, 'USAGE')) throw error;
-    return await ask({});
+  const { next, ...status } = await ask({ limit: PAGE_CLUSTERS });
+  for (let after = next; after !== undefined;) {
+    const page = await ask({ limit: PAGE_CLUSTERS, after });
+    status.clusters.push(...page.clusters);
+    after = page.next;
   }
+  return status;
 }

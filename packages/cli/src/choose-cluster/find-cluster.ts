@@ -88,8 +88,8 @@ export function needsEndpoints({ options, uses }: Omit<ClusterSearch, 'isSet'>):
 
 /**
  * Decides whether to use the backups in the default directory, or those of a cluster that a daemon or fleet backs up to another store.
- * Prints the choice. Returns the daemon's or fleet's cluster if the default directory holds only safety backups that an old version
- * misplaced there for that cluster (see `ownerOfStray`).
+ * Prints the choice. Returns the daemon's or fleet's cluster if the default directory holds only stray backups of that cluster
+ * (see `ownerOfStray`).
  */
 async function preferKnownOverDefault(search: ClusterSearch, host: Host): Promise<KnownCluster | undefined> {
   const { options, uses, isSet } = search;

@@ -37,9 +37,9 @@ export async function repositoriesOf<One extends Repository>(
 }
 
 /**
- * Returns the cluster to which the stray backups in a directory belong. Stray backups are safety backups that versions up to 0.4 wrote into
- * the default directory instead of the cluster's store. A repository that was copied into the directory is not stray. Such a copy is
- * recognised because the location recorded in it differs from the directory.
+ * Returns the cluster to which the stray backups in a directory belong. A command without --bucket writes stray backups into the default
+ * directory instead of the cluster's store. A repository that was copied into the directory is not stray. Such a copy is recognised
+ * because the location recorded in it differs from the directory.
  */
 export async function ownerOfStray(
   folder: Repository,

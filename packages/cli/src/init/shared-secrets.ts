@@ -106,7 +106,7 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
   const storedSecrets = await openHostSecrets(record, { cluster, key, trusted: recipients });
   if (JSON.stringify(storedSecrets?.fields) === plain) return record.hostSecrets!;
-  // Version 0.6 wrote the shared secrets without a MAC. Do not replace such secrets if they are encrypted to a key that this host could not
+  // An old repository has shared secrets without a MAC. Do not replace such secrets if they are encrypted to a key that this host could not
   // verify. The new secrets would not be encrypted to that key, and it may be the user's recovery key.
   const locksOut =
     storedSecrets?.isAuthentic === false && storedSecrets.recipients.some((one) => !recipients.includes(one));

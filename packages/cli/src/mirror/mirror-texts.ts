@@ -26,7 +26,6 @@ const EN = {
     paused: 'paused',
     stopped: 'stopped',
     promoted: 'promoted',
-    unknown: 'unknown',
   } satisfies Record<MirrorStatus['state'], string>,
   /** The explanation and the remedy for each reason why a mirror is not making progress. */
   reasons: {
@@ -45,10 +44,6 @@ const EN = {
     'no-progress': [
       'the mirror process is running, but receives no changes or cannot write them',
       "check the source cluster, the daemon that backs it up, and the mirror's log",
-    ],
-    'older-version': [
-      'the mirror was last run by an older etcd-ops version, which does not report whether the mirror is running',
-      'check whether the mirror process is running, or upgrade etcd-ops on the host that runs it',
     ],
   } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,
   differences: { missing: 'missing', extra: 'extra', value: 'value', lease: 'lease' },
@@ -97,7 +92,6 @@ const ZH: MirrorTexts = {
     paused: '已暂停',
     stopped: '已停止',
     promoted: '已提升',
-    unknown: '未知',
   },
   reasons: {
     'foreign-write': ['其他客户端写入了镜像范围', '加上 --replace 启动镜像，以恢复为源的值'],
@@ -107,7 +101,6 @@ const ZH: MirrorTexts = {
       '对目标的 endpoints 运行 `etcd-ops recover space`，然后重新启动镜像',
     ],
     'no-progress': ['镜像在运行，但收不到变更或无法写入', '检查源、备份它的守护进程，以及镜像的日志'],
-    'older-version': ['同步位置由旧版 etcd-ops 写入，旧版不报告存活状态', '确认其进程是否在运行，或将其升级'],
   },
   differences: { missing: '缺少', extra: '多出', value: '值不同', lease: '租约不同' },
   all: '全部',

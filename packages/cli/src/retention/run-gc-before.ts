@@ -141,7 +141,7 @@ function scopeFlags({ destination, keepOffsite, includeOffsite }: GcOptions): st
 
 /**
  * Plans the deletion in the off-site copy if the user requests it, with --include-offsite or at a prompt that mentions the copy. `--yes`
- * alone does not include the copy, because in version 0.7 that flag confirmed a deletion in the primary store only. An unreadable copy is
+ * alone does not include the copy, so that no script deletes the last copy without naming it. An unreadable copy is
  * skipped, and reported afterwards.
  */
 async function planOffsite(

@@ -6,8 +6,7 @@
  * 1. The recovery key authenticates ("endorses") the daemon's public key. This MAC is a comment in the daemon's key file.
  * 2. The daemon's key authenticates all fields, so that a host can change them without the recovery key.
  *
- * Both MACs cover the cluster name. The MACs are stored inside the encrypted text instead of in new fields, because version 0.6 drops
- * unknown fields when it rewrites `cluster.json`.
+ * Both MACs cover the cluster name. They are stored inside the encrypted text.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { decryptBuffer, Identities, type ClusterRecord } from '@etcd-ops/core';

@@ -1,4 +1,4 @@
-// Detects outdated encryption keys. A machine that missed a key rotation, or a workstation set up by version 0.6, would write backups that
+// Detects outdated encryption keys. A machine that missed a key rotation, or a workstation with only the daemon's key, would write backups that
 // the current recovery key cannot decrypt. The list of recipients in the store is used only to detect and refuse these backups. Backups are
 // never encrypted to keys taken from that list.
 import {

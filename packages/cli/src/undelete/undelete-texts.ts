@@ -78,7 +78,6 @@ const EN = {
     snapshot: 'If your storage system still has the volume snapshot, import it with a new VolumeSnapshotContent.',
     'no-owner': 'Add --orphans to undelete objects whose owner no longer exists.',
     'no-definition': 'Undelete the CustomResourceDefinition first, with --kind crd --object-name NAME.',
-    outside: 'To undelete the cluster-scoped objects of a Helm release, select them with --kind and --object-name.',
     'encryption-key':
       'Add --encryption-config FILE to check the encryption keys, and to encrypt the objects with the current key.',
     'owner-unknown':
@@ -192,7 +191,6 @@ const ZH: typeof EN = {
     'deleted-then': '当时已开始删除，备份中没有更早的值',
     'no-namespace': '其命名空间不存在，备份中也没有',
     'no-definition': '其 CustomResourceDefinition 不存在',
-    outside: '属于所选的 Helm release，但不属于任何命名空间',
     uninstalled: '这条 Helm 记录表明该 release 已卸载',
     'release-unknown': '加密使得无法判断这条 Helm 记录是否已标记为卸载',
     'no-owner': '其属主已不存在，Kubernetes 会将其删除',
@@ -224,7 +222,6 @@ const ZH: typeof EN = {
     snapshot: '若存储系统中仍有该快照，可用新的 VolumeSnapshotContent 导入。',
     'no-owner': '--orphans 可找回属主已不存在的对象。',
     'no-definition': '请先找回其定义：--kind crd --object-name NAME。',
-    outside: 'Helm release 的这些对象可用 --kind 和 --object-name 找回。',
     'encryption-key': '--encryption-config FILE 可校验密钥，并用当前密钥重新加密。',
     'owner-unknown':
       '--encryption-config FILE 可读出加密对象的属主；也可用 --kind 和 --object-name 指定它们。只要它们仍然缺失，Kubernetes 就会删除以它们为属主的已恢复对象。',

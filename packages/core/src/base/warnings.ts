@@ -48,7 +48,7 @@ export type RestoreStage = 'planned' | 'restored' | 'recovered';
 /** The host and time of the most recent report from a daemon or fleet. */
 type LastReport = { host: string; at: string };
 
-/** Revisions that were written at unknown times within a period. Versions up to 0.10 send neither `timeline` nor `isCatchUp`. */
+/** Revisions that were written at unknown times within a period. */
 type UntimedFacts = { first: number; last: number; from: string; to: string; timeline?: number; isCatchUp?: true };
 
 /**

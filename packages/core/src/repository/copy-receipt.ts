@@ -27,11 +27,8 @@ const receiptSchema = lazily(() =>
     host: z.string().max(1_000),
     /** Everything that was uploaded before this time has been copied. */
     startedAt: timeField(),
-    /**
-     * This list is always written empty, and exists only because version 0.7 requires it. Version 0.7 uses it to track copied pins. When a
-     * listed pin disappears from the source store, that version deletes it from the secondary store too.
-     */
-    pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)),
+    /** Nothing reads this list. It is still written, empty, because version 0.11 requires it. */
+    pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)).exactOptional(),
     /** Set if the secondary store has been promoted to a primary store. */
     isPromoted: z.boolean().exactOptional(),
   }),

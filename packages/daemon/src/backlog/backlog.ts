@@ -31,8 +31,8 @@ export class Backlog {
 
   /**
    * Returns whether it is time to try to upload a leftover backlog. Normally an attempt needs an `UnflushedMark`, with which a daemon
-   * records that it may have a backlog. Versions up to 0.8 did not write that mark. So the host that last wrote to the backups
-   * (`wroteLast`) tries even without the mark.
+   * records that it may have a backlog. The host that last wrote to the backups (`wroteLast`) tries even without the
+   * mark, because a missing mark must not lose its changes.
    */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
     return monotonicMs() >= this.#dueMs && (wroteLast || this.#mark.read() !== undefined);

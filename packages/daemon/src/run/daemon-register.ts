@@ -102,7 +102,7 @@ export function wasRegistered(stateDir: string, environment: Environment): boole
   return entriesIn(registerDirectory(environment)).some((entry) => entry.stateDir === stateDir);
 }
 
-/** Reads the daemon's record in a state directory. Returns undefined if this user can read none. Versions up to 0.4 wrote none. */
+/** Reads the daemon's record in a state directory. Returns undefined if this user can read none. */
 export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   const entry = readEntry(join(stateDir, RECORD_FILE));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;

@@ -14,7 +14,7 @@ import { z } from 'zod';
 import type { StreamFiles, Uploaded } from '../backlog/read-backlog.ts';
 import { SET_ASIDE, setAsidePath } from './set-aside-paths.ts';
 
-/** How the name of a backlog's directory ends, by the result of its comparison with the backups. Version 0.10 wrote only `-backlog`. */
+/** How the name of a backlog's directory ends, by the result of its comparison with the backups. */
 const ENDINGS = { unknown: '-backlog', differs: '-differing-backlog', 'same-digest': '-stored-backlog' };
 /** The name under which a directory is built, so that an incomplete one is never compared with the backups. */
 const BEING_BUILT = 'set-aside.part';

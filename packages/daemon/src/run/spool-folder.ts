@@ -11,7 +11,7 @@ const OF_IMAGE = '/spool';
 
 /**
  * Returns the spool directory, where a daemon or a one-off backup keeps snapshots until they are uploaded. An unusable ETCD_OPS_SPOOL_DIR
- * causes a warning instead of an error. Versions up to 0.8 ignored this environment variable, so an error could break existing setups.
+ * causes a warning instead of an error, so that the backups go on.
  */
 export async function chooseSpoolFolder(
   stateDir: string,

@@ -48,10 +48,7 @@ const checkpointSchema = z.object({
    * mirror's first checkpoint. Any mirror records with a lower revision were part of that backup, and do not belong to this mirror.
    */
   restoredAt: revision.exactOptional(),
-  /**
-   * Set if the mirror process maintains a heartbeat key while it runs. etcd-ops 0.2 writes no heartbeat, so a missing heartbeat does not
-   * show whether a mirror of that version is running.
-   */
+  /** Says that the mirror process maintains a heartbeat key. Without it, version 0.11 reports a stopped mirror as unknown. */
   givesSigns: z.literal(true).exactOptional(),
   /** The mirror process that wrote this checkpoint. A process uses it to tell its own transactions from those of another process. */
   writer: z.string(),

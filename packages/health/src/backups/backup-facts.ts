@@ -187,7 +187,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
 
 /**
  * Returns whether a gap in an earlier timeline lies within the range that is recorded as restorable. Gaps outside that range are not
- * reported. Versions up to 0.6 reported no gaps in earlier timelines, so reporting every gap would cause new alerts after an upgrade.
+ * reported, because retention may have caused them.
  */
 function isPromisedOrPinned({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
   const isPinned = retention?.pins.some(

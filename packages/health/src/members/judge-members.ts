@@ -64,7 +64,7 @@ function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
   const voting = members.filter(({ learner }) => learner !== true);
   const silent = voting.filter(({ version }) => version === undefined);
   const counts = { voters: verdict?.voters ?? voting.length, answering: voting.length - silent.length };
-  // Watchers of etcd-ops 0.2 and earlier send neither a verdict nor the states of the members.
+  // The verdict and the states of the members are optional in a report. Without them, count the members that respond.
   const quorum = verdict?.quorum ?? (counts.answering > counts.voters / 2 ? 'yes' : 'no');
   if (quorum !== 'yes') {
     return [{ id: quorum === 'no' ? 'no-quorum' : 'quorum-unknown', facts: { ...counts, members: names(silent) } }];

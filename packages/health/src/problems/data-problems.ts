@@ -16,7 +16,7 @@ import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /**
  * An alarm about a suspicious deletion. `pin` names the pin on the revision before the deletion. If the alarm was read from the repository,
- * it has few fields besides `id` and `pin`. Earlier versions of the restorer service omit `pin` and `command`.
+ * it has few fields besides `id` and `pin`.
  */
 export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 
@@ -161,10 +161,8 @@ function describeVolumes(alarm: DeletionFacts): LocalizedText {
   };
 }
 
-function describePin({ pin, pinnedUntil, command }: DeletionFacts): Remedy {
+function describePin({ pin, pinnedUntil }: DeletionFacts): Remedy {
   if (pin === undefined) {
-    // Without `command` either, the alarm comes from an earlier version, so it is unknown whether there is a pin.
-    if (command === undefined) return { en: '', zh: '' };
     return {
       en: 'The state before the deletion is not pinned (protected from automatic cleanup). ',
       zh: '删除前的状态未被固定，可能被自动清理。',

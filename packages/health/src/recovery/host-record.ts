@@ -38,7 +38,7 @@ const recordSchema = z.object({
   raisedTo: z.int().optional(),
   /** A backup daemon was running, so the recovery waits for the new cluster's first backup. */
   hadDaemon: z.boolean(),
-  // Version 0.5 writes none of the following fields, and ignores them.
+  // The following fields are optional, because a host keeps the record of its last recovery, whichever release wrote it.
   /** When the step began, by the clock of the machine that ran the command. */
   updatedAt: z.iso.datetime().optional(),
   /** When the first step began. A resumed run keeps this time. */
@@ -55,7 +55,7 @@ const recordSchema = z.object({
    * data that the earlier recovery kept.
    */
   undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
-  /** The value of --store-as-of. It is kept out of `wish`, because version 0.6 resumes only if `wish` matches its own flags. */
+  /** The value of --store-as-of. */
   storeAsOf: z.iso.datetime().optional(),
 });
 

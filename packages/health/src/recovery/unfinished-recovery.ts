@@ -36,7 +36,7 @@ export async function readHostRecovery(
   const record = await readFile(root + RECORD_FILE, 'utf8')
     .then((text) => parseRecord(text, ''))
     .catch(() => undefined);
-  // A record of version 0.5 names no cluster, and applies to any.
+  // A recovery without a repository records no cluster name, and applies to any cluster.
   if (record === undefined || record.step === 'done' || (record.cluster ?? cluster) !== cluster) return undefined;
   const facts = recoveryFactsOf(record);
   const stopped = observeStopped(record) ?? facts.stopped;
@@ -48,7 +48,7 @@ export async function readHostRecovery(
 
 /**
  * Returns which services are really stopped, by checking for the files with which a recovery disables services. Returns undefined if this
- * user may not see those files, or if the record is from version 0.5, which does not list them.
+ * user may not see those files, or if the record does not list them.
  */
 function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | undefined {
   if (stopFiles === undefined) return undefined;

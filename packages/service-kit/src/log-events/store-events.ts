@@ -246,6 +246,6 @@ export const STORE_EVENTS = {
     'warn',
     'The event stream of a removed cluster stays',
     { cluster: 'string', error: 'error' },
-    'The final changes of the removed cluster could not be uploaded, or NATS is still configured with the permissions for etcd-ops 0.4. `etcd-ops apply` releases the NATS storage that is still reserved for the removed cluster.',
+    'The final changes of the removed cluster could not be uploaded, or the NATS user of the uploader may not delete the stream. `etcd-ops apply` releases the NATS storage that is still reserved for the removed cluster.',
   ],
 } as const satisfies LogEvents;

@@ -70,7 +70,7 @@ export function keyNameOf(form: string): string {
 
 /**
  * Returns whether `name`, as given in `--accept encryption-key=<name>`, refers to the key with which a value is encrypted. A name that is
- * cut off at a colon also matches, because release 0.8 printed such names in its advice.
+ * cut off at a colon also matches, because a colon also ends the name in the header of a value.
  */
 export function hasKeyName(value: Buffer, name: string): boolean {
   const encryption = readEncryption(value);

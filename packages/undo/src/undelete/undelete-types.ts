@@ -47,8 +47,6 @@ export const LEFT_OUT = {
     'it was already being deleted at the chosen point in time, and the backup has no value from before the deletion',
   'no-namespace': 'its namespace does not exist and is not in the backup',
   'no-definition': 'its CustomResourceDefinition does not exist',
-  // Only the restorer service of version 0.2 returns this reason.
-  outside: 'it belongs to a selected Helm release, but is cluster-scoped',
   'owner-unknown':
     'it was deleted soon after the selected objects, and may have depended on them; that cannot be checked, because it is encrypted',
   uninstalled: 'this Helm record marks the release as uninstalled',

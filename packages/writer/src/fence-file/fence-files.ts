@@ -37,10 +37,7 @@ const fencingSchema = z.object({
   reason: z.enum(FENCE_REASONS),
   host: z.string(),
   at: z.string(),
-  /**
-   * True if the reason for the fence was confirmed. The field is absent in files from version 0.6, which also fenced a host on an
-   * unconfirmed suspicion.
-   */
+  /** Always written as true, because version 0.11 lifts a fence without it. */
   isProven: z.boolean().optional(),
   /** The cluster id of the local etcd at the time when it was found to have diverged. */
   clusterId: z.string().optional(),

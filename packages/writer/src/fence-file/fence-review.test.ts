@@ -61,8 +61,6 @@ test.for<[string, Outcome, Scene]>([
     { fence: 'cloned', isPinned: true },
     { ...CLONE, silentMs: 901_000, dispute: { host: 'x', isChosen: true } },
   ],
-  ['an unproven fence', { fence: 'none' }, { ...CLONE, fencing: { isProven: false } }],
-  ['an unproven fence beside other rows', { fence: 'cloned' }, { fencing: { isProven: false }, wroteAs: 'original' }],
   ['a divergence that has ended', { fence: 'none' }, { ...CLONE, fencing: { reason: 'diverged' } }],
   [
     'a divergence that cannot be checked',

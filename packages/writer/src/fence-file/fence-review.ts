@@ -79,7 +79,6 @@ async function observeFence(context: FenceContext): Promise<FenceEvidence> {
     isTimelineRejected: end !== undefined && (await isRejected(end.timeline)),
     saved: {
       reason: fencing.reason,
-      isProven: fencing.isProven === true,
       otherSilentMs: nowMs - (other?.modifiedAtMs ?? 0),
       isOtherOnLoopback: other?.record.endpoints.some(dialsOwnHost) === true,
     },

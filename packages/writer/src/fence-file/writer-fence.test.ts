@@ -188,30 +188,24 @@ test('a single backup on the directory of a running daemon does not fence it', a
 });
 
 test.for([
-  ['cloned', undefined, 'same', [true, true]],
-  ['diverged', undefined, 'unknown', [true, true]],
-  ['diverged', undefined, 'other', [false, false]],
-  ['cloned', true, 'same', [false, true]],
-  ['cloned', true, 'other', [false, false]],
-  ['diverged', true, 'same', [true, true]],
-  ['diverged', true, 'unknown', [false, false]],
-] as const)(
-  'a fence (%s, proven: %s) with %s rows is lifted at once and later: %j',
-  async ([reason, isProven, rows, expected]) => {
-    const { boot, pass } = await createSite();
-    const host = boot('original', { rows });
-    await host.renew();
-    await host.files.fence({ reason, host: 'elsewhere', at: AT, isProven });
-    const writes = () =>
-      host
-        .review()
-        .then(host.write)
-        .then(Boolean, () => false);
-    const atOnce = await writes();
-    pass(120_000);
-    expect([atOnce, await writes()]).toEqual(expected);
-  },
-);
+  ['cloned', 'same', [false, true]],
+  ['cloned', 'other', [false, false]],
+  ['diverged', 'same', [true, true]],
+  ['diverged', 'unknown', [false, false]],
+] as const)('a fence (%s) with %s rows is lifted at once and later: %j', async ([reason, rows, expected]) => {
+  const { boot, pass } = await createSite();
+  const host = boot('original', { rows });
+  await host.renew();
+  await host.files.fence({ reason, host: 'elsewhere', at: AT });
+  const writes = () =>
+    host
+      .review()
+      .then(host.write)
+      .then(Boolean, () => false);
+  const atOnce = await writes();
+  pass(120_000);
+  expect([atOnce, await writes()]).toEqual(expected);
+});
 
 test('a clone that boots before its stopped original waits for it, and is fenced', async () => {
   const { store, boot, copyDisk } = await createSite();

@@ -270,10 +270,7 @@ function stoppingError(message: string): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });
 }
 
-/**
- * Returns a string that identifies one renewal of a writer record. That is its nonce, or `seenAt` for versions before 0.6, which wrote no
- * nonce.
- */
+/** Returns a string that identifies one renewal of a writer record. That is its nonce, or `seenAt` if it has none. */
 function renewalId({ renewal, seenAt }: WriterRecord): string {
   return renewal?.nonce ?? seenAt;
 }

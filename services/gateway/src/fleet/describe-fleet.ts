@@ -91,10 +91,7 @@ export function describeInstallation(
   return { asOf: new Date(fleet.atMs).toISOString(), verdict, ...(described.length > 0 && { problems: described }) };
 }
 
-/**
- * Finds the mass-deletion alarm to which a reported problem refers. In version 0.3 and earlier, the restorer service sends only the newest
- * alarm.
- */
+/** Finds the mass-deletion alarm to which a reported problem refers. */
 function alarmFields(
   { cluster, deletions }: ClusterReport,
   facts: object,

@@ -20,7 +20,6 @@ export function summarizeOutcome(result: Omit<UndeleteResult, 'returns'>, missin
     written,
     changedMeanwhile: [...changedMeanwhile, ...[...busy, ...changedAgain].map(({ key }) => key)],
     ...(refused && { refused }),
-    // In version 0.2, the restorer service does not verify the keys after writing them, so `verified` may be missing.
     ...(verified === undefined ? {} : { verified, vanished, missing: missing.length }),
   };
 }

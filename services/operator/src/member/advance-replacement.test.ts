@@ -246,14 +246,11 @@ test.for<[string, string, (namespace: Namespace) => unknown]>([
   expect(etcd.voters.map(({ state, data }) => `${state} ${data}`)).toEqual(['runs 1', 'runs 1', 'runs 1']);
 });
 
-test.for([
-  ['has other words', { changes: ['reworded'] }],
-  ['was made by 0.6', { steps: undefined, alsoRemoved: undefined }],
-] as const)('an approved plan that %s is carried out', async ([, fields]) => {
+test('an approved plan that has other words is carried out', async () => {
   using etcd = new ModelEtcd([{}, {}, LOST]);
   const namespace = new Namespace(etcd);
   await namespace.approve();
-  Object.assign(namespace.task.status!.plan!, fields);
+  namespace.task.status!.plan!.changes = ['reworded'];
   await namespace.runTo('Succeeded');
   expect(etcd.calls).toEqual(ALL_CALLS);
 });

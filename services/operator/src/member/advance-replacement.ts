@@ -110,9 +110,7 @@ async function saveStep(run: TaskRun): Promise<number | undefined> {
   }
   // Plan the replacement again. Since the user's approval, the member may have recovered, or another member may have failed.
   const [approved, plan] = [run.status.plan!, await planReplacement(run)];
-  // A plan without `steps` describes its actions only as text, in `changes`.
-  const actionFields = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
-  const fields = ['statefulSetUid', 'members', ...actionFields] as const;
+  const fields = ['statefulSetUid', 'members', 'steps', 'alsoRemoved'] as const;
   if (!fields.every((field) => isDeepStrictEqual(plan[field], approved[field]))) {
     await new VolumeJobs(run).removeStep('measure');
     return await run.propose(plan, 'The members have changed since the plan was approved, so this is a new plan. ');

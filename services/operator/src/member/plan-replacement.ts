@@ -101,18 +101,9 @@ export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
   return etcdContainer(set, task.spec.replaceMember!).env?.some(({ name }) => name === 'ETCD_ON_K8S') === true;
 }
 
-/**
- * Returns whether the approved plan lists every additional member that the recovery would remove. If version 0.6 made the plan, or if the
- * CRDs are those of 0.6, the plan names those members only in the text lines of `changes`.
- */
-export function approvesRemovals({ alsoRemoved, changes = [] }: TaskPlan, recovery: MemberRecoveryPlan): boolean {
-  return alsoRemoved === undefined
-    ? describeOtherRemovals(recovery).every((change) => changes.includes(change))
-    : recovery.alsoRemoved.every(({ name }) => alsoRemoved.includes(name));
-}
-
-function describeOtherRemovals({ alsoRemoved }: MemberRecoveryPlan): string[] {
-  return alsoRemoved.map(({ name }) => `remove the lost ${name}, which then needs a task of its own`);
+/** Returns whether the approved plan lists every additional member that the recovery would remove. */
+export function approvesRemovals({ alsoRemoved = [] }: TaskPlan, recovery: MemberRecoveryPlan): boolean {
+  return recovery.alsoRemoved.every(({ name }) => alsoRemoved.includes(name));
 }
 
 function describeChanges(recovery: MemberRecoveryPlan, { pod, name, peerUrls, data }: PlannedMember): string[] {
@@ -123,7 +114,7 @@ function describeChanges(recovery: MemberRecoveryPlan, { pod, name, peerUrls, da
     'take a full snapshot',
     starts && `stop the pod ${pod}`,
     steps.includes('remove') && `remove ${name} from the cluster`,
-    ...describeOtherRemovals(recovery),
+    ...recovery.alsoRemoved.map((other) => `remove the lost ${other.name}, which then needs a task of its own`),
     steps.includes('add') && `add ${name} (${peerUrls.join(', ')}) as a ${asVoter ? 'voter' : 'learner'}`,
     starts && `move any old data in ${data.path} on ${data.claim} aside, and start the pod`,
     `compare ${name} with the others${asVoter || !steps.includes('promote') ? '' : ', and promote it'}`,

@@ -32,7 +32,7 @@ test('no field has a bare pattern, which would be the whole message', () => {
   expect(pathsWhere(({ pattern, items }) => (pattern ?? items?.pattern) !== undefined)).toEqual([]);
 });
 
-test('health and times follow the columns of 0.8, also with -o wide', () => {
+test('health and times follow the other columns, also with -o wide', () => {
   const { spec } = resourceDefinitions()['etcdbackups.yaml'] as {
     spec: { versions: [{ additionalPrinterColumns: Column[] }] };
   };

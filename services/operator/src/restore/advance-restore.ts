@@ -176,7 +176,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   // The Jobs that measure the free space are still running.
   if (spaceReports === undefined) return POLL_MS;
   const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
-  // Look up the database sizes again. They cannot be read from the stored plan, because the CRDs of version 0.8 drop those fields.
+  // Look up the approved state again. The space check needs its database sizes, and the backups may have changed since planning.
   const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, plannedFields(run)));
   if (state === undefined) return await planAgain(run, 'The repository in restore.source');
   await refuseBeforeStop(run, spaceReports, state.database);
@@ -197,7 +197,7 @@ function hasSource({ task }: TaskRun): boolean {
 
 /**
  * Checks again whether the StatefulSet runs a different cluster than the one that was backed up. The check is repeated because the
- * EtcdBackup may have changed since planning, and because version 0.3 skipped the check when planning.
+ * EtcdBackup may have changed since planning.
  */
 async function isUnexpectedOtherCluster(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};

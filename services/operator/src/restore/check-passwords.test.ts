@@ -35,7 +35,6 @@ test.for<[PasswordMatch, keep: boolean | undefined, kept: string, isRefused: boo
 test.for<[Parameters<typeof plannedLockout>[0], RegExp]>([
   [{ locksOut: true }, /The plan found/],
   [{ locksOut: false, warnings: ['would be locked out'] }, /^$/],
-  [{ warnings: ['of 0.6'] }, /If the plan found/],
   [{}, /^$/],
 ])('the advice for the plan %j follows from its fields', ([plan, advice]) => {
   expect(plannedLockout(plan)).toMatch(advice);

@@ -65,12 +65,9 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
 }
 
 /** Returns advice for members that are not ready after the restore, if a restored etcd password may be the cause. */
-export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<TaskPlan> = {}): string {
-  const remedy = 'the old password in the Secret, or replace this task with one that sets restore.keepPassword: true.';
-  if (locksOut === true) return ` The plan found that the restored password differs from the Secret. Put ${remedy}`;
-  // `locksOut` is missing if version 0.6 made the plan, or if the CRDs are still those of 0.6.
-  const isUnknown = locksOut === undefined && warnings !== undefined && keptPasswords === undefined;
-  return isUnknown ? ` If the plan found that the restored password differs from the Secret, put ${remedy}` : '';
+export function plannedLockout({ locksOut }: Partial<TaskPlan> = {}): string {
+  if (locksOut !== true) return '';
+  return ' The plan found that the restored password differs from the Secret. Put the old password in the Secret, or replace this task with one that sets restore.keepPassword: true.';
 }
 
 /**

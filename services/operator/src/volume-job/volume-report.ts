@@ -30,7 +30,7 @@ export type VolumeReport = z.infer<typeof reportSchema>;
  */
 export const VOLUME_FULL = 'There is not enough room on the volume';
 
-/** Reads the report at the end of a Job's last log line. The Jobs of version 0.8 wrote no report. */
+/** Reads the report at the end of a Job's last log line. A Job that was killed has written none. */
 export function parseReport(line = ''): VolumeReport | undefined {
   try {
     return reportSchema.parse(JSON.parse(line.slice(line.indexOf('{'))));

@@ -144,8 +144,8 @@ export class RepositoryRepair {
     const { count, nextMs } = this.#fullBackoff;
     if (brokenInvariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
-    // Give `gap` as the task's cause. It is the most fitting cause that the uploader service of etcd-ops 0.5 accepts. With the cause
-    // `request`, that version would write the snapshot even if the store's disk is unmounted, and fill the empty mount point.
+    // Give `gap` as the task's cause. With the cause `request`, the uploader would write the snapshot even if the store's disk is
+    // unmounted, and fill the empty mount point.
     const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });

@@ -159,7 +159,7 @@ class AccidentFinder {
 
   /**
    * Reports the deletion of objects that are important enough to raise an alarm individually. The alarm's field `what` gets the generic
-   * value `keys`, because etcd-ops 0.4 rejects values that it does not know.
+   * value `keys`, because the previous release rejects values that it does not know.
    */
   #vitalAccident({ id, revision, time, removals }: ListedDeletion, vital: readonly VitalLoss[]): Accident | undefined {
     if (vital.length === 0) return undefined;
@@ -204,7 +204,7 @@ class AccidentFinder {
     };
   }
 
-  /** Reports an uninstalled Helm release. `what` gets the generic value `keys`, because etcd-ops 0.3 schedulers reject unknown values. */
+  /** Reports an uninstalled Helm release. `what` gets the generic value `keys`, because the previous release rejects unknown values. */
   #releaseAccident(
     { id, revision, time, removals }: ListedDeletion,
     record: SummaryRemoval,

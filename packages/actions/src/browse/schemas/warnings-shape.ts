@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 /**
  * The schema fields for the warnings in a response. Each English text comes with an id and parameters (`facts`), with which the receiver
- * can translate it. Services of version 0.2 and earlier send no ids.
+ * can translate it.
  */
 export const warningsShape = {
   warnings: z.array(z.string()),

@@ -86,10 +86,7 @@ const openAlarmsSchema = z.object({
     })
     /** The id is absent if several deletions together triggered the alarm. */
     .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
-  /**
-   * The few most severe alarms. Among equally severe alarms, the newest comes first. Up to etcd-ops 0.3, the restorer service does not send
-   * this field.
-   */
+  /** The few most severe alarms. Among equally severe alarms, the newest comes first. */
   alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
@@ -121,10 +118,7 @@ const lastStoredSchema = z.object({
 const repositoryReadingSchema = z.object({
   /** When the restorer began to read the repository. */
   at: isoTimeSchema,
-  /**
-   * The time after which this result is outdated, unless it is refreshed. Servers of etcd-ops 0.5 and earlier send neither this field nor
-   * `invariants`.
-   */
+  /** The time after which this result is outdated, unless it is refreshed. */
   expiresAt: isoTimeSchema.exactOptional(),
   /** The results of the repository checks `chain`, `keys` and `records`. Each is `yes`, `no` or `unknown`. */
   invariants: z.record(z.string(), z.string()).exactOptional(),
@@ -136,7 +130,7 @@ const repositoryReadingSchema = z.object({
   isPlainText: z.literal(true).exactOptional(),
   /** The newest successful test restore, which another host may have recorded. */
   proven: provenSchema.exactOptional(),
-  /** The last backups and test restores, for the metrics. Servers of etcd-ops 0.9 and earlier do not send this field. */
+  /** The last backups and test restores, for the metrics. */
   lastStored: lastStoredSchema.exactOptional(),
   /** Set if the stored result of a test restore cannot be read. */
   hasUnreadableProof: z.literal(true).exactOptional(),
@@ -186,7 +180,7 @@ export const clusterReportSchema = z.object({
   durable: durableStateSchema.exactOptional(),
   last: z.record(z.string(), finishedSchema),
   proven: provenSchema.exactOptional(),
-  /** The location of the cluster's backup store. Servers of etcd-ops 0.5 and earlier do not send this field. */
+  /** The location of the cluster's backup store. */
   store: storeLocationSchema.exactOptional(),
   /** Set if an upload to the store's server has failed, for any cluster, and no upload to that server has succeeded since. */
   storeOutage: z.object({ code: z.string(), at: isoTimeSchema }).exactOptional(),
@@ -203,18 +197,12 @@ export const clusterReportSchema = z.object({
     .exactOptional(),
   /** The stores that are local directories, although their settings look like a remote location. */
   mistakenFolders: z.array(z.object({ folder: z.string(), mistakenFor: z.string() })).exactOptional(),
-  /**
-   * The machines that would be unable to take over this cluster's backups in a failover. Up to etcd-ops 0.8, the restorer service does not
-   * send this field.
-   */
+  /** The machines that would be unable to take over this cluster's backups in a failover. */
   unableMachines: z.array(unableMachineSchema).exactOptional(),
   /** The mirrors that have reported their status in the last few days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
   deletions: openAlarmsSchema.exactOptional(),
-  /**
-   * The state of the cluster's backups in the store. The field is absent until the restorer service has read them. Versions up to 0.3 never
-   * send it.
-   */
+  /** The state of the cluster's backups in the store. The field is absent until the restorer service has read them. */
   repository: repositoryReadingSchema.exactOptional(),
   /** The notification channels that are failing. The field is absent if that is unknown. */
   undelivered: deliverySchema.shape.failures.exactOptional(),

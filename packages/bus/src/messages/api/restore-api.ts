@@ -75,10 +75,7 @@ export const restoreRequestSchema = z.strictObject(requestShape, {
 });
 export type RestoreRequest = z.infer<typeof restoreRequestSchema>;
 
-/**
- * The reply to a restore request. Progress and the result are published under the `id` in this reply. Up to etcd-ops 0.5, the restore
- * service sends only the first three fields.
- */
+/** The reply to a restore request. Progress and the result are published under the `id` in this reply. */
 export const restoreAnswerSchema = z.object({
   id: nameSchema,
   target: restoreTargetSchema,

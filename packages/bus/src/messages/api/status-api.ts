@@ -73,10 +73,7 @@ const verdictSchema = z.object({
 export type Verdict = z.infer<typeof verdictSchema>;
 
 export const statusAnswerSchema = z.object({
-  /**
-   * The overall verdict for the clusters on all pages of the reply. It is sent only with the first page. Servers of etcd-ops 0.8 and
-   * earlier do not send it.
-   */
+  /** The overall verdict for the clusters on all pages of the reply. It is sent only with the first page. */
   verdict: verdictSchema.exactOptional(),
   /** One summary line for each cluster. It replaces `clusters` if the request has `short`. */
   lines: z.array(z.string()).exactOptional(),
@@ -124,10 +121,7 @@ export const statusAnswerSchema = z.object({
           }),
         )
         .exactOptional(),
-      /**
-       * The machines that would be unable to take over this cluster's backups in a failover. Up to etcd-ops 0.8, the restorer service does
-       * not send this field.
-       */
+      /** The machines that would be unable to take over this cluster's backups in a failover. */
       unableMachines: z.array(unableMachineSchema).exactOptional(),
       /** The mirrors that have reported their status in the last few days. */
       mirrors: z.array(mirrorReportSchema).exactOptional(),

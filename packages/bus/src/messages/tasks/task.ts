@@ -34,10 +34,7 @@ const mergeTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('merge'),
   cause: z.enum(['schedule', 'request']),
-  /**
-   * If set, the task does not merge small deltas. It instead builds an interim full snapshot from the newest chain. The restore service of
-   * etcd-ops 0.2 ignores this field, so its task result has no `base`.
-   */
+  /** If set, the task does not merge small deltas. It instead builds an interim full snapshot from the newest chain. */
   interim: z.literal(true).exactOptional(),
 });
 

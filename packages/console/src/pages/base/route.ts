@@ -76,8 +76,7 @@ export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
   const parameters = new URLSearchParams(query);
   const parameter = (name: string): string | undefined => parameters.get(name) ?? undefined;
-  // Links created by version 0.2 call the undelete page `return`.
-  const page = path === 'return' ? 'undelete' : (PAGES.find((one) => one === path) ?? 'timeline');
+  const page = PAGES.find((one) => one === path) ?? 'timeline';
   return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, parameter(name)])) };
 }
 

@@ -253,7 +253,6 @@ export const TEXTS_EN = {
     identity: 'recreated after the chosen point in time, and the old content cannot be applied to the new object',
     volume: 'existing PersistentVolumeClaims and PersistentVolumes are never overwritten',
     'no-definition': 'its CustomResourceDefinition does not exist',
-    outside: 'part of a Helm release, but not in any namespace',
     uninstalled: 'this Helm record marks the release as uninstalled',
     'release-unknown': 'encrypted, so it is unknown whether Helm had marked this record as uninstalled',
     'owner-unknown': 'deleted soon after the selected objects, but encrypted, so it is unknown whether they owned it',

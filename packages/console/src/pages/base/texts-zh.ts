@@ -232,7 +232,6 @@ export const TEXTS_ZH: Texts = {
     identity: '此后已重新创建，无法套用旧内容',
     volume: '现有的 PVC 和 PV 绝不会被覆盖',
     'no-definition': '其 CustomResourceDefinition 不存在',
-    outside: '属于 Helm release，但不属于任何命名空间',
     uninstalled: '这条 Helm 记录表明该 release 已卸载',
     'release-unknown': '因加密无法判断 Helm 是否已将此记录标记为卸载',
     'owner-unknown': '随后被删除，因加密无法判断是否为从属对象',

@@ -34,7 +34,7 @@ export function burstRoute(
   page: 'keys' | 'undelete',
   { before, namespace, under, select }: Burst,
 ): ClusterRoute {
-  // Fall back to the namespace or the prefix, because the restorer service of version 0.2 sends no `select` field.
+  // Without a selection, use the namespace or the prefix.
   const keys: Selection = select ?? (namespace === undefined ? { prefix: under } : { namespace });
   return { page, cluster, at: `${before.revision}@${before.timeline}`, select: JSON.stringify(keys) };
 }

@@ -40,8 +40,8 @@ export interface CachedFacts {
 export interface CachedLower extends Pick<LowerFile, 'path' | 'bytes'> {
   /** The identifier that `originOf` returned for the file when the cache entry was created. It changes whenever the file is written. */
   origin: string;
-  /** The checksums from the full snapshot's manifest, or null if it has none. Earlier versions did not store this field. */
-  plainCrc32?: RunChecksums | null;
+  /** The checksums from the full snapshot's manifest, or null if it has none. */
+  plainCrc32: RunChecksums | null;
 }
 
 export interface CacheEntry extends CachedFacts {

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
@@ -240,24 +240,6 @@ describe('a moment of a repository', () => {
       remedy: expect.stringContaining('Try again') as string,
     });
     expect(await read()).toEqual(value);
-  });
-
-  test('is opened anew when an earlier version cached it without checksums', async (context) => {
-    const repository = new TestRepository(newDirectory());
-    await addLargeRows(repository);
-    const cache = newCache();
-    await inspect(repository, { kind: 'latest' }, cache);
-    expect(await inspect(repository, { kind: 'latest' }, cache)).toMatchObject({ wasRestored: false });
-    const cached = join(cache.directory, 'etcd-ops-moments');
-    const factsPath = join(cached, readdirSync(cached)[0]!, 'moment.json');
-    const facts = JSON.parse(readFileSync(factsPath, 'utf8')) as CachedFacts;
-    if (facts.lower === undefined) return context.skip('this file system clones the full');
-    delete facts.lower.plainCrc32;
-    writeFileSync(factsPath, JSON.stringify(facts));
-    // The name of the folder depends on the facts.
-    renameSync(dirname(factsPath), join(cached, `m-${'0'.repeat(32)}`));
-    await inspect(repository, { kind: 'latest' }, cache);
-    expect(readdirSync(cached)).toHaveLength(2);
   });
 
   test('stays readable when its full is removed while it is indexed', async () => {

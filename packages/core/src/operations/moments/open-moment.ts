@@ -167,8 +167,8 @@ function openEntry(entry: CacheEntry): IndexedFiles | undefined {
   try {
     if (lower === undefined) return openIndexed(path);
     const { plainCrc32, origin, bytes } = lower;
-    // An entry of an earlier version has no `plainCrc32`. Another `origin` means that the snapshot's file has changed.
-    if (plainCrc32 === undefined || originOf(lower.path) !== origin) return undefined;
+    // Another `origin` means that the snapshot's file has changed.
+    if (originOf(lower.path) !== origin) return undefined;
     const runs = plainCrc32 === null ? undefined : new CachedRuns(plainCrc32, entry);
     return openIndexed(path, { lower: { path: lower.path, bytes, runs } });
   } catch {
@@ -266,7 +266,7 @@ async function restoreMoment(
 }
 
 /** @throws EtcdOpsError OBJECT_DAMAGED if the file was deleted, so that another full snapshot is used. */
-function describeLower({ path, bytes }: LowerFile): CachedLower {
+function describeLower({ path, bytes }: LowerFile): Omit<CachedLower, 'plainCrc32'> {
   try {
     return { path, bytes, origin: originOf(path) };
   } catch (cause) {

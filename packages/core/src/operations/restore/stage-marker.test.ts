@@ -1,6 +1,6 @@
 import { statSync, utimesSync } from 'node:fs';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { processStart } from '../../base/process-start.ts';
@@ -63,11 +63,11 @@ test('the check stops when its signal is aborted', async () => {
   await expect(isAtWork(work, marker, { signal: AbortSignal.abort() })).rejects.toThrow(/abort/);
 });
 
-test('a marker of an older version works if its process runs on this host', async () => {
-  const marker = { host: hostname(), pid: process.ppid, processStart: processStart(process.ppid) };
-  await writeFile(join(work, MARKER), JSON.stringify(marker));
-  expect(await isAtWork(work, await readMarker(work))).toBe(true);
+test('a marker of this PID namespace is judged by its process', async () => {
+  using lock = new StageLock(work);
+  await lock.take();
+  const marker = { ...(await readMarker(work)), pid: process.ppid, processStart: processStart(process.ppid) };
+  expect(await isAtWork(work, marker)).toBe(true);
   expect(await isAtWork(work, { ...marker, processStart: '1' })).toBe(false);
-  expect(await isAtWork(work, { ...marker, host: 'elsewhere' }, { silenceMs: 30 })).toBe(false);
-  expect(await readdir(work)).toEqual([MARKER]);
+  expect(await isAtWork(work, {})).toBe(false);
 });

@@ -116,27 +116,22 @@ export async function isAtWork(
   marker: Partial<StageMarker>,
   { silenceMs = SILENCE_MS, signal }: { silenceMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<boolean> {
-  const { id, host, pid, processStart: start } = marker;
+  const { id, place, pid, processStart: start } = marker;
   // Without a readable marker, there is no owner.
-  if (pid === undefined) return false;
-  const ownNamespace = pidNamespaceId();
-  // Marker files from earlier etcd-ops releases do not record the PID namespace (`place`). If the marker has this host's name, assume the
-  // PID namespace of this process.
-  const pidNamespace = marker.place ?? (host === hostname() ? ownNamespace : '');
+  if (id === undefined || place === undefined || pid === undefined) return false;
   // In the same namespace, check the process directly. Its start time tells it apart from a later process with the same PID.
-  const state = processState({ pid, start, place: pidNamespace });
+  const state = processState({ pid, start, place });
   if (state !== 'unknown') return state === 'running' && pid !== process.pid;
-  // A marker without an ID has no separate heartbeat file.
-  const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
+  const path = join(work, heartbeatFileName(id));
   const firstHeartbeatMs = await modifiedMs(path);
-  if (firstHeartbeatMs === undefined || deadHeartbeats.get(id ?? work) === firstHeartbeatMs) return false;
+  if (firstHeartbeatMs === undefined || deadHeartbeats.get(id) === firstHeartbeatMs) return false;
   for (let poll = 0; poll < POLLS; poll++) {
     await delay(silenceMs / POLLS, undefined, { signal });
     // Any change to the heartbeat file means that the restore is running. Even a deleted heartbeat file counts, because only a running
     // restore deletes it.
     if ((await modifiedMs(path)) !== firstHeartbeatMs) return true;
   }
-  deadHeartbeats.set(id ?? work, firstHeartbeatMs);
+  deadHeartbeats.set(id, firstHeartbeatMs);
   return false;
 }
 

@@ -103,7 +103,7 @@ describe('StagedDirectory', () => {
         const dead = spawnSync(process.execPath, ['-e', '']).pid;
         await writeFile(
           join(work, 'etcd-ops-restore.json'),
-          JSON.stringify({ place: pidNamespaceId(), pid: dead, processStart: '1' }),
+          JSON.stringify({ id: 'a', place: pidNamespaceId(), pid: dead, processStart: '1' }),
         );
         await mkdir(join(work, 'content/member/snap'), { recursive: true });
       },
@@ -123,7 +123,7 @@ describe('StagedDirectory', () => {
     await mkdir(`${target}.part`);
     await writeFile(
       join(`${target}.part`, 'etcd-ops-restore.json'),
-      JSON.stringify({ place: pidNamespaceId(), pid: process.ppid, processStart: processStart(process.ppid) }),
+      JSON.stringify({ id: 'a', place: pidNamespaceId(), pid: process.ppid, processStart: processStart(process.ppid) }),
     );
     await expect(StagedDirectory.prepare(target)).rejects.toThrow(/is restoring into it/);
   });

@@ -4,7 +4,6 @@ import {
   ensureTopology,
   fleetId,
   inboxPrefix,
-  isNotPermitted,
   isStreamMissing,
   recordApply,
   type Bus,
@@ -112,10 +111,7 @@ export async function applyFleet(
     if (options.console) await ensureConsoleTopology(ops ?? core);
   };
   const changes = await reconcileFleet({ core, ops }, desired, { review, onReserved });
-  await recordApply(core).catch((error: unknown) => {
-    // Ignore a denial, because the NATS permissions of version 0.7 do not allow recording the outcome of `apply`.
-    if (!isNotPermitted(error)) throw error;
-  });
+  await recordApply(core);
   return changes;
 }
 

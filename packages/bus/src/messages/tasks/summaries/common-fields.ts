@@ -8,7 +8,7 @@ export const storedShape = {
   /** A delta task that had nothing to upload reports 0. */
   revision: amountSchema,
   bytes: amountSchema,
-  /** The uncompressed size, which determines how long a restore takes. Uploaders up to version 0.2 do not report it for deltas. */
+  /** The uncompressed size, which determines how long a restore takes. */
   plainBytes: amountSchema,
 };
 

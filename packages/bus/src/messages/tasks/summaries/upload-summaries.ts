@@ -31,7 +31,6 @@ export const fullSummarySchema = lazily(() =>
       interim: z.boolean(),
       /** The earlier restores of etcd that led to the history in this snapshot. */
       origins: z.array(originSchema()),
-      /** Uploaders up to version 0.5 do not report it. */
       encryptionDigest: z.string(),
       /** Whether the snapshot was compared with the last captured revision. */
       compared: z.boolean(),
