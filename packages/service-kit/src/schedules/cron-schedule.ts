@@ -1,15 +1,15 @@
 import { EtcdOpsError, joinTexts, type LocalizedText } from '@etcd-ops/core';
+import { namedZone, type Zone } from '@etcd-ops/texts/parse';
+import { CronExpressionParser } from 'cron-parser';
 import { createTask, parse, validateDetailed } from 'node-cron';
 import type { Schedule } from './schedule.ts';
-import { WallClock } from './wall-clock.ts';
 
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60_000;
-/** Every time zone's offset is a multiple of 15 minutes. The local time can therefore jump only at the start of a quarter of an hour. */
-const QUARTER_HOUR_MS = 15 * MINUTE_MS;
-const DAY_MS = 86_400_000;
 /** How far ahead to search for the next scheduled time. 29 February falls on a given day of the week only every 28 years. */
-const SEARCH_HORIZON_MS = 29 * 366 * DAY_MS;
+const SEARCH_HORIZON_MS = 29 * 366 * 86_400_000;
+/** More than the largest change of a clock, which is two hours in Antarctica/Troll. */
+const CLOCK_CHANGE_MS_MAX = 3 * 3_600_000;
+/** UTC needs no lookups in the time zone database. */
+const UTC: Zone = { name: () => 'UTC', offsetMs: () => 0 };
 /** The largest value of each field, from seconds to the day of the week. */
 const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];
 const FIELDS_ZH: Readonly<Record<string, string>> = {
@@ -21,72 +21,86 @@ const FIELDS_ZH: Readonly<Record<string, string>> = {
   dayOfWeek: '星期',
 };
 
-interface TimeOfDay {
-  seconds: readonly number[];
-  minutes: ReadonlySet<number>;
-  hours: ReadonlySet<number>;
-}
+/** Forwards or backwards in time. */
+type Direction = 1 | -1;
+
+/** Yields the matching wall-clock times after or before one. A wall-clock time is encoded as if it were UTC. */
+type WallSearch = (fromWallMs: number, direction: Direction) => Iterable<number>;
 
 /**
- * Creates a schedule from a cron expression in the given time zone. The expression has five fields, or six with seconds first. node-cron
- * parses it and decides which times match. node-cron's timers are not used, because they identify a tick by the time at which the timer
+ * Creates a schedule from a cron expression in a valid time zone. The expression has five fields, or six with seconds first. node-cron
+ * parses it, and cron-parser finds its ticks. node-cron's timers are not used, because they identify a tick by the time at which the timer
  * fired, instead of the scheduled time.
  * - If both the day of the month and the day of the week are restricted, either may match, as in crond. (node-cron requires both.)
- * - A local time that daylight saving time skips has no tick, and a repeated local time has two.
+ * - A local time that daylight saving time skips is moved by the length of the gap. A repeated local time has one tick, or two if the
+ *   schedule covers all 24 hours.
+ *
+ * cron-parser is not given the time zone. Its backward search misses the ticks that its forward search moves, and in Australia/Lord_Howe it
+ * throws at a clock change (version 5.12).
  * @throws EtcdOpsError CONFIG_INVALID naming the invalid field.
  */
 export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
   const normalized = expandSteps(expression);
-  const matchers = splitByDayField(normalized).map((variant) => createMatcher(variant, timezone, expression));
-  const fields = parse(normalized);
-  const times: TimeOfDay = {
-    seconds: fields.second.toSorted((left, right) => left - right),
-    minutes: new Set(fields.minute),
-    hours: new Set(fields.hour),
-  };
-  const wallClock = new WallClock(timezone);
-  const matches = (atMs: number): boolean => matchers.some((matcher) => matcher(new Date(atMs)));
-  // Walks forwards or backwards in quarters of an hour, and returns the first matching time that `accept` allows.
-  const search = (from: number, direction: 1 | -1, accept: (tickMs: number) => boolean): number | undefined => {
-    const firstQuarter = Math.floor(from / QUARTER_HOUR_MS) * QUARTER_HOUR_MS;
-    // The local day that was checked last. `open` means that its date matches the schedule.
-    let day: { startMs: number; open: boolean } | undefined;
-    for (
-      let quarter = firstQuarter;
-      Math.abs(quarter - firstQuarter) <= SEARCH_HORIZON_MS;
-      quarter += direction * QUARTER_HOUR_MS
-    ) {
-      const candidates = candidatesIn(quarter, wallClock, times);
-      if (candidates.length === 0) continue;
-      // Check the date only once per day, because most days of a sparse schedule do not match.
-      const localDay = wallClock.dayStart(quarter);
-      if (day?.startMs !== localDay) day = { startMs: localDay, open: matches(candidates[0]!) };
-      if (!day.open) continue;
-      for (const candidate of direction === 1 ? candidates : candidates.toReversed()) {
-        if (accept(candidate) && matches(candidate)) return candidate;
-      }
+  const search = createWallSearch(normalized, expression);
+  const isHourly = new Set(parse(normalized).hour).size === 24;
+  const zone = timezone === 'UTC' ? UTC : namedZone(timezone);
+  // Near a clock change, ticks are not in the order of their wall-clock times, so the first match may not be the nearest.
+  const nearestTick = (fromMs: number, direction: Direction): number | undefined => {
+    if (!Number.isFinite(fromMs)) return undefined;
+    const distanceTo = (atMs: number): number => (atMs - fromMs) * direction;
+    const startOffsetMs = (direction === 1 ? Math.min : Math.max)(...offsetsAround(fromMs, zone));
+    let nearestMs = Infinity;
+    for (const wallMs of search(fromMs + startOffsetMs, direction)) {
+      const readings = offsetsAround(wallMs - zone.offsetMs(wallMs), zone).map((offsetMs) => wallMs - offsetMs);
+      const real = readings.filter((atMs) => atMs + zone.offsetMs(atMs) === wallMs);
+      const ticks = real.length === 0 ? readings.slice(0, 1) : real.slice(0, isHourly ? 2 : 1);
+      nearestMs = Math.min(nearestMs, ...ticks.map(distanceTo).filter((distanceMs) => distanceMs > 0));
+      if (readings.every((atMs) => distanceTo(atMs) >= nearestMs)) break;
     }
-    return undefined;
+    return nearestMs === Infinity ? undefined : fromMs + nearestMs * direction;
   };
   return {
-    next: (afterMs) => search(afterMs, 1, (tickMs) => tickMs > afterMs),
-    last: (atMs) => search(atMs, -1, (tickMs) => tickMs <= atMs),
+    next: (afterMs) => nearestTick(Math.floor(afterMs), 1),
+    last: (atMs) => nearestTick(Math.floor(atMs) + 1, -1),
   };
 }
 
-/** Returns the times within a quarter of an hour whose hour, minute and second match. The day is not checked. */
-function candidatesIn(quarterMs: number, wallClock: WallClock, times: TimeOfDay): number[] {
-  const { hour, minute } = wallClock.timeOfDay(quarterMs);
-  if (!times.hours.has(hour)) return [];
-  const candidates: number[] = [];
-  for (let index = 0; index < QUARTER_HOUR_MS / MINUTE_MS; index++) {
-    if (!times.minutes.has(minute + index)) continue;
-    for (const second of times.seconds) candidates.push(quarterMs + index * MINUTE_MS + second * SECOND_MS);
-  }
-  return candidates;
+/** Returns the zone's offset at a time. Near a clock change, it returns the offsets before and after the change. */
+function offsetsAround(atMs: number, zone: Zone): number[] {
+  return [...new Set([zone.offsetMs(atMs - CLOCK_CHANGE_MS_MAX), zone.offsetMs(atMs + CLOCK_CHANGE_MS_MAX)])];
 }
 
-function createMatcher(expression: string, timezone: string, asWritten: string): (date: Date) => boolean {
+function createWallSearch(expression: string, asWritten: string): WallSearch {
+  const dayMatchers = splitByDayField(expression).map((variant) => createDayMatcher(variant, asWritten));
+  const candidates = CronExpressionParser.parse(candidateExpression(expression), { tz: 'UTC' });
+  return function* (fromWallMs, direction) {
+    for (let wallMs = fromWallMs; Math.abs(wallMs - fromWallMs) <= SEARCH_HORIZON_MS;) {
+      candidates.reset(new Date(wallMs));
+      const found = direction === 1 ? candidates.next() : candidates.prev();
+      if (dayMatchers.some((matches) => matches(found.toDate()))) yield found.getTime();
+      else if (direction === 1) found.setEndOfDay();
+      else found.setStartOfDay();
+      wallMs = found.getTime();
+    }
+  };
+}
+
+/**
+ * Returns an expression for cron-parser with the same times of day, and at least the same days. It consists of node-cron's values, because
+ * cron-parser refuses forms such as `22-2`, `monday`, `15W` and `L-3`. node-cron then decides which of the days match.
+ */
+function candidateExpression(expression: string): string {
+  const { second, minute, hour, dayOfMonth, month, dayOfWeek } = parse(expression);
+  const written = expression.split(' ');
+  const hasPlainDays = [...dayOfMonth, ...dayOfWeek].every((day) => typeof day === 'number');
+  const daysOf = (field: number, days: unknown[]): unknown[] =>
+    hasPlainDays && !/^[*?]$/.test(written.at(field)!) ? days : ['*'];
+  const fields = [second, minute, hour, daysOf(-3, dayOfMonth), month, daysOf(-1, dayOfWeek)];
+  return fields.map((values) => [...new Set(values)].join(',')).join(' ');
+}
+
+/** Validates an expression, and returns a function that tests whether it has ticks on the day of a date. */
+function createDayMatcher(expression: string, asWritten: string): (date: Date) => boolean {
   const checked = validateDetailed(expression);
   if (!checked.valid) {
     const reasons = checked.errors.map(({ field, message }) => ({
@@ -95,16 +109,9 @@ function createMatcher(expression: string, timezone: string, asWritten: string):
     }));
     throw invalidSchedule(asWritten, joinTexts(reasons));
   }
-  try {
-    const task = createTask(expression, () => undefined, { timezone });
-    const matcher = (date: Date): boolean => task.match(date);
-    // This call throws at once if the time zone is invalid.
-    matcher(new Date(0));
-    return matcher;
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw invalidSchedule(asWritten, { en: reason, zh: `无法在时区 ${timezone} 中使用` });
-  }
+  const allDay = ['*', '*', '*', ...expression.split(' ').slice(-3)].join(' ');
+  const task = createTask(allDay, () => undefined, { timezone: 'UTC' });
+  return (date) => task.match(date);
 }
 
 /**
