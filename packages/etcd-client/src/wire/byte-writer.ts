@@ -1,13 +1,17 @@
+import protobuf from 'protobufjs/minimal.js';
 import { WIRE_BYTES, WIRE_VARINT } from './byte-reader.ts';
 
 /** Writes a protobuf message field by field; fields of value zero are left out, as proto3 does. */
 export class ByteWriter {
-  readonly #parts: Buffer[] = [];
+  readonly #writer = protobuf.Writer.create();
 
   /** A varint field. Negative values are int64 and take 10 bytes. */
   integer(field: number, value: number | bigint | boolean): this {
-    const unsigned = BigInt.asUintN(64, BigInt(value));
-    if (unsigned !== 0n) this.#parts.push(encodeVarint(BigInt((field << 3) | WIRE_VARINT)), encodeVarint(unsigned));
+    const bits = BigInt.asUintN(64, BigInt(value));
+    if (bits === 0n) return this;
+    // protobufjs takes a 64-bit number as two halves, and would write a bigint as 0.
+    const halves = { low: Number(bits & 0xffff_ffffn), high: Number(bits >> 32n), unsigned: true };
+    this.#writer.uint32((field << 3) | WIRE_VARINT).uint64(halves);
     return this;
   }
 
@@ -17,26 +21,11 @@ export class ByteWriter {
 
   /** A sub-message, which is written even when it is empty. */
   message(field: number, value: Uint8Array): this {
-    this.#parts.push(
-      encodeVarint(BigInt((field << 3) | WIRE_BYTES)),
-      encodeVarint(BigInt(value.length)),
-      Buffer.from(value),
-    );
+    this.#writer.uint32((field << 3) | WIRE_BYTES).bytes(value);
     return this;
   }
 
   finish(): Buffer {
-    return Buffer.concat(this.#parts);
+    return this.#writer.finish() as Buffer;
   }
-}
-
-export function encodeVarint(value: bigint): Buffer {
-  const bytes: number[] = [];
-  let rest = value;
-  while (rest > 0x7fn) {
-    bytes.push(Number(rest & 0x7fn) | 0x80);
-    rest >>= 7n;
-  }
-  bytes.push(Number(rest));
-  return Buffer.from(bytes);
 }

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isEtcdOpsError } from '@etcd-ops/core';
+import { varint } from '../testing/etcd-stand-in/proto.ts';
 import { ByteReader } from './byte-reader.ts';
-import { ByteWriter, encodeVarint } from './byte-writer.ts';
+import { ByteWriter } from './byte-writer.ts';
 import {
   encodeAuthenticate,
   encodeCompact,
@@ -93,7 +94,8 @@ test('any status survives a round trip, including unknown fields', () => {
 test('every varint is read as it was written', () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
-      const bytes = encodeVarint(BigInt.asUintN(64, value));
+      const bytes = varint(BigInt.asUintN(64, value));
+      if (value !== 0n) expect(new ByteWriter().integer(1, value).finish().subarray(1)).toEqual(bytes);
       expect(new ByteReader(bytes).int64()).toBe(value);
       expect(new ByteReader(bytes).uint64()).toBe(BigInt.asUintN(64, value));
       const reader = new ByteReader(bytes);

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { encodeVarint } from './byte-writer.ts';
+import { varint } from '../testing/etcd-stand-in/proto.ts';
 import { SnapshotScanner } from './snapshot-scanner.ts';
 
 const MESSAGE_BYTES_MAX = 100_000;
 const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');
-const tag = (field: number, wireType: number) => encodeVarint(BigInt(field * 8 + wireType));
+const tag = (field: number, wireType: number) => varint(BigInt(field * 8 + wireType));
 const bytesField = (field: number, value: Uint8Array) =>
-  Buffer.concat([tag(field, 2), encodeVarint(BigInt(value.length)), value]);
+  Buffer.concat([tag(field, 2), varint(BigInt(value.length)), value]);
 const framed = (message: Uint8Array, length = message.length, flag = 0) => {
   const prefix = Buffer.alloc(5, flag);
   prefix.writeUInt32BE(length, 1);
@@ -28,7 +28,7 @@ function scan(chunks: readonly Buffer[]) {
 const strange = fc.oneof(
   fc.uint8Array({ maxLength: 40 }).map((value) => bytesField(1, value)),
   fc.uint8Array({ maxLength: 300 }).map((value) => bytesField(1000, value)),
-  fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }).map((value) => Buffer.concat([tag(7, 0), encodeVarint(value)])),
+  fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }).map((value) => Buffer.concat([tag(7, 0), varint(value)])),
   fc.constant(Buffer.concat([tag(9, 1), Buffer.alloc(8, 0xff)])),
   fc.constant(Buffer.concat([tag(70_000, 5), Buffer.alloc(4, 0xff)])),
 );
@@ -44,7 +44,7 @@ test('messages give the same result however they are split', () => {
   fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 6 }), cuts, fc.boolean(), (parts, at, everywhere) => {
       const messages = parts.map(({ remaining, blob, before, after }) => {
-        const left = Buffer.concat([tag(2, 0), encodeVarint(BigInt(remaining))]);
+        const left = Buffer.concat([tag(2, 0), varint(BigInt(remaining))]);
         return framed(Buffer.concat([...before, left, bytesField(3, blob), ...after]));
       });
       const all = Buffer.concat(messages);

@@ -1,3 +1,4 @@
+import protobuf from 'protobufjs/minimal.js';
 import { withoutCompression } from './compression.ts';
 import { readEnvelope } from './envelope.ts';
 import { messageOfKind, messageType } from './field-types.ts';
@@ -8,6 +9,8 @@ import type { JsonObject } from './stored-object.ts';
 
 /** Length of the prefix `k8s\0`, with which every stored protobuf object begins. */
 const MAGIC_BYTES = 4;
+/** The wire type of a length-delimited field. A tag holds the field number above a wire type of 3 bits. */
+const WIRE_BYTES = 2;
 /** Protobuf field numbers: the object in runtime.Unknown, the metadata in the object, and then the fields of ObjectMeta. */
 const OBJECT = 2;
 const METADATA = 1;
@@ -239,11 +242,17 @@ function editField(message: Uint8Array, field: number, edit: Edit): Buffer {
 }
 
 function numberField(field: number, value: number): Buffer {
-  return Buffer.concat([encodeVarint(field * 8), encodeVarint(value)]);
+  return protobuf.Writer.create()
+    .uint32(field << 3)
+    .int64(value)
+    .finish() as Buffer;
 }
 
 export function bytesField(field: number, content: Uint8Array): Buffer {
-  return Buffer.concat([encodeVarint(field * 8 + 2), encodeVarint(content.length), content]);
+  return protobuf.Writer.create()
+    .uint32((field << 3) | WIRE_BYTES)
+    .bytes(content)
+    .finish() as Buffer;
 }
 
 function filterFields(message: Uint8Array, isKept: (field: number) => boolean): Buffer {
@@ -258,44 +267,16 @@ interface Field {
   content: Uint8Array | undefined;
 }
 
-/** Splits a protobuf message into its fields. Lengths are not checked, because the message was decoded before. */
+/** Splits a protobuf message into its fields. */
 function fieldsOf(message: Uint8Array): Field[] {
   const fields: Field[] = [];
-  for (let offset = 0; offset < message.length;) {
-    const tag = readVarint(message, offset);
-    // A tag is the field number times 8, plus the wire type. Only type 2 has a length.
-    const length = tag.value % 8 === 2 ? readVarint(message, tag.end) : undefined;
-    const end = length === undefined ? endOfScalar(message, tag) : length.end + length.value;
-    const content = length === undefined ? undefined : message.subarray(length.end, end);
-    fields.push({ number: Math.floor(tag.value / 8), bytes: message.subarray(offset, end), content });
-    offset = end;
+  const reader = protobuf.Reader.create(message);
+  while (reader.pos < reader.len) {
+    const start = reader.pos;
+    const tag = reader.uint32();
+    const content = (tag & 7) === WIRE_BYTES ? reader.bytes() : undefined;
+    if (content === undefined) reader.skipType(tag & 7);
+    fields.push({ number: tag >>> 3, bytes: message.subarray(start, reader.pos), content });
   }
   return fields;
-}
-
-interface Varint {
-  value: number;
-  end: number;
-}
-
-function readVarint(bytes: Uint8Array, start: number): Varint {
-  let value = 0;
-  let end = start;
-  for (let scale = 1; ; scale *= 128) {
-    const byte = bytes[end++] ?? 0;
-    value += (byte & 0x7f) * scale;
-    if (byte < 0x80) return { value, end };
-  }
-}
-
-/** Returns the end of the value that follows a tag. Wire type 1 has 8 bytes, type 5 has 4, and type 0 is a varint. */
-function endOfScalar(bytes: Uint8Array, { value, end }: Varint): number {
-  if (value % 8 === 1) return end + 8;
-  return value % 8 === 5 ? end + 4 : readVarint(bytes, end).end;
-}
-
-function encodeVarint(value: number): Uint8Array {
-  const bytes: number[] = [];
-  for (; value >= 0x80; value = Math.floor(value / 128)) bytes.push((value & 0x7f) | 0x80);
-  return Uint8Array.of(...bytes, value);
 }

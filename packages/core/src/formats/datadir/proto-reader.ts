@@ -1,5 +1,6 @@
+import protobuf from 'protobufjs/minimal.js';
+
 const VARINT_BYTES_MAX = 10;
-const UINT64_MAX = 0xffff_ffff_ffff_ffffn;
 
 /** One field of a protobuf message. A varint is represented as a bigint, and a length-delimited field as a view of the message's bytes. */
 export interface ProtoField {
@@ -15,27 +16,24 @@ export class ProtoError extends Error {
 /** Reads the fields of a message of varints and length-delimited fields. Every length is checked against the remaining bytes. */
 export function readProto(bytes: Buffer): ProtoField[] {
   const fields: ProtoField[] = [];
-  let offset = 0;
-  while (offset < bytes.length) {
-    const tag = readVarint(bytes, offset);
-    offset = tag.end;
+  const reader = protobuf.Reader.create(bytes);
+  while (reader.pos < reader.len) {
+    const tag = Number(readVarint(reader));
     // A tag holds the field number, of at most 29 bits, above a wire type of 3 bits. Type 0 is a varint, and type 2 is length-delimited.
-    const field = Number(tag.value >> 3n);
-    const wireType = Number(tag.value & 7n);
+    const field = Math.floor(tag / 8);
+    const wireType = tag % 8;
     if (field === 0 || field > 0x1fff_ffff) {
-      throw new ProtoError(`field number ${field} at byte ${offset} is invalid`);
+      throw new ProtoError(`field number ${field} at byte ${reader.pos} is invalid`);
     }
     if (wireType === 0) {
-      const scalar = readVarint(bytes, offset);
-      fields.push({ field, value: scalar.value });
-      offset = scalar.end;
+      fields.push({ field, value: readVarint(reader) });
     } else if (wireType === 2) {
-      const length = readVarint(bytes, offset);
-      if (length.value > BigInt(bytes.length - length.end)) {
-        throw new ProtoError(`field ${field} of ${length.value} bytes extends past the end of the message`);
+      // `Reader.bytes` is not used, because it ignores all but the low 32 bits of a length.
+      const length = readVarint(reader);
+      if (length > reader.len - reader.pos) {
+        throw new ProtoError(`field ${field} of ${length} bytes extends past the end of the message`);
       }
-      offset = length.end + Number(length.value);
-      fields.push({ field, value: bytes.subarray(length.end, offset) });
+      fields.push({ field, value: bytes.subarray(reader.pos, reader.skip(Number(length)).pos) });
     } else {
       throw new ProtoError(`field ${field} has the unexpected wire type ${wireType}`);
     }
@@ -82,16 +80,17 @@ export class ProtoMessage {
   }
 }
 
-function readVarint(bytes: Buffer, start: number): { value: bigint; end: number } {
-  let value = 0n;
-  for (let length = 0; length < VARINT_BYTES_MAX; length++) {
-    const byte = bytes[start + length];
-    if (byte === undefined) throw new ProtoError(`a number at byte ${start} extends past the end of the message`);
-    value |= BigInt(byte & 0x7f) << BigInt(7 * length);
-    if (byte < 0x80) {
-      if (value > UINT64_MAX) throw new ProtoError(`a number at byte ${start} has more than 64 bits`);
-      return { value, end: start + length + 1 };
+function readVarint(reader: protobuf.Reader): bigint {
+  const start = reader.pos;
+  try {
+    const { low, high } = reader.uint64();
+    // protobufjs 7 accepts a number that is cut off after three or four bytes, and drops the bits after the 64th.
+    const lastByteMax = reader.pos - start === VARINT_BYTES_MAX ? 1 : 0x7f;
+    if ((reader.buf[reader.pos - 1] ?? Infinity) <= lastByteMax) {
+      return high === 0 ? BigInt(low >>> 0) : (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
     }
+  } catch {
+    // The error below also covers what protobufjs refuses.
   }
-  throw new ProtoError(`a number at byte ${start} has more than ${VARINT_BYTES_MAX} bytes`);
+  throw new ProtoError(`a number at byte ${start} extends past the end of the message, or has more than 64 bits`);
 }

@@ -1,10 +1,10 @@
 /** The part of protobuf that the stand-in needs. Independent of our own code, which it tests. */
 
-function varint(value: number | bigint): number[] {
+export function varint(value: number | bigint): Buffer {
   const bytes: number[] = [];
   let rest = BigInt.asUintN(64, BigInt(value));
   for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
-  return [...bytes, Number(rest)];
+  return Buffer.from([...bytes, Number(rest)]);
 }
 
 /** A number field; zero is left out, as in proto3. */
