@@ -4,7 +4,7 @@
 // - A process of root or of this user in the host's network namespace, such as a static pod. Ordinary pods may not use that namespace.
 // - The etcd of the Docker, Podman or nerdctl container from which the backups are taken.
 import { closeSync, fstatSync, openSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
-import { isLoopback } from '@etcd-ops/core/addresses';
+import { addressOf, isLoopback } from '@etcd-ops/core/addresses';
 import { readEtcdProcesses } from '@etcd-ops/etcd-client';
 import type { EtcdContainer } from '../hosts/inspect/inspect-containers.ts';
 
@@ -61,15 +61,16 @@ function isOfHost(folder: string, proc: string): boolean {
 async function findBackedUpContainers(endpoints: readonly string[], { listContainers }: Host): Promise<string[]> {
   if (endpoints.length === 0) return [];
   const { isThisMachine } = await import('../hosts/reach/connect-host.ts');
-  const addressOf = (endpoint: string): string => {
-    const address = endpoint.replace(/^\w+:\/\/|\/$/g, '');
+  // A published port is the same at every address of this host.
+  const targetOf = (endpoint: string): string => {
+    const address = addressOf(endpoint);
     const [, name = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
     return isLoopback(address) || isThisMachine(name) ? `localhost:${port}` : address;
   };
-  const wanted = new Set(endpoints.map(addressOf));
+  const wanted = new Set(endpoints.map(targetOf));
   return (await listContainers())
     .filter(
-      ({ address, client }) => address !== 'guessed' && client?.endpoints.some((one) => wanted.has(addressOf(one))),
+      ({ address, client }) => address !== 'guessed' && client?.endpoints.some((one) => wanted.has(targetOf(one))),
     )
     .map((container) => container.process);
 }

@@ -1,8 +1,7 @@
-import { isLoopback } from '@etcd-ops/core/addresses';
+import { addressOf, isLoopback } from '@etcd-ops/core/addresses';
 import { ownsEndpoints } from '../choose-cluster/known-cluster.ts';
 import type { Host } from '../choose-cluster/list-known.ts';
 import type { Call } from '../options/call.ts';
-import { addressOf } from '../options/etcd-spec.ts';
 import { readRecordedEtcd } from '../store/recorded-etcd.ts';
 import { fromStore } from '../store/stored-clusters.ts';
 

@@ -1,6 +1,7 @@
 import type { ClusterSpec, DestinationSpec } from '@etcd-ops/bus';
+import { addressOf } from '@etcd-ops/core/addresses';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
+import { optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { isSameStore } from '../store/locations.ts';
 import type { Options } from '../store/locations.ts';

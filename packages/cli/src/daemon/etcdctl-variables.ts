@@ -1,11 +1,12 @@
 import { clusterPrefix, readValue, type ObjectStore } from '@etcd-ops/core';
+import { addressOf } from '@etcd-ops/core/addresses';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf, type LocalizedText, UsageError, ValueError } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
 import { parseEndpoints, parsePath } from '@etcd-ops/texts/parse';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { addressOf, ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
+import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { invalidValueProblem } from '../options/resolve-options.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';

@@ -1,8 +1,9 @@
 import { EtcdOpsError, generalRemedy, listWriters, readWriters } from '@etcd-ops/core';
+import { addressOf } from '@etcd-ops/core/addresses';
 import { findMissingCredentials, judgeAccess, judgeLease, readRemoteFacts } from '@etcd-ops/health';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { usesOfCall } from '../options/call.ts';
-import { addressOf, ENDPOINTS_DEFAULT, hasEtcdCredentials } from '../options/etcd-spec.ts';
+import { ENDPOINTS_DEFAULT, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { fromStore, type StoreHost } from '../store/stored-clusters.ts';
 import type { FailedCall } from './failed-call.ts';

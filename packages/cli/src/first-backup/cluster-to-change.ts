@@ -1,13 +1,13 @@
 import { clusterSpecSchema, storingIn, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, isMissing, type ObjectStore } from '@etcd-ops/core';
-import { isLoopback } from '@etcd-ops/core/addresses';
+import { addressOf, isLoopback } from '@etcd-ops/core/addresses';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import { shellLine } from '@etcd-ops/texts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { addressOf, etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
+import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
 import { identitiesOf, recipientsSpecOf } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';

@@ -1,5 +1,6 @@
 import type { EtcdContainer, HostFacts } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { addressOf } from '@etcd-ops/core/addresses';
 import { ownText } from '@etcd-ops/texts';
 import type { InitContext } from './init-context.ts';
 
@@ -118,8 +119,4 @@ function isOneCluster(containers: readonly EtcdContainer[]): boolean {
 
 function labelOf({ name, address, client }: EtcdContainer): string {
   return address === 'guessed' || client === undefined ? name : `${name} (${client.endpoints[0]})`;
-}
-
-function addressOf(endpoint: string): string {
-  return endpoint.replace(/^\w+:\/\//, '').replace(/^localhost:/, '127.0.0.1:');
 }

@@ -1,23 +1,12 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec, ClusterSpecInput } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import { type EtcdOptions, etcdAccessFlags } from './etcd-options.ts';
 import { fieldsOfOptions, optionsOfFields } from './spec-fields.ts';
 
 type EtcdSpec = Pick<ClusterSpecInput, 'endpoints' | 'tls' | 'auth' | 'maintenanceAuth'>;
 
 export const ENDPOINTS_DEFAULT: readonly string[] = ['127.0.0.1:2379'];
-
-/** Normalises an endpoint, so that two spellings of one address compare equal. */
-export function addressOf(endpoint: string): string {
-  // For example, `HTTPS://localhost:2379/` becomes `127.0.0.1:2379`.
-  return withoutIpv4Brackets(endpoint)
-    .toLowerCase()
-    .replace(/^https?:\/\//, '')
-    .replace(/^localhost(?=:|$)/, '127.0.0.1')
-    .replace(/(?<!\/)\/+$/, '');
-}
 
 /** The connection options. All are optional, because some commands that connect to etcd have only some of the flags. */
 type ConnectionOptions = Partial<EtcdOptions>;

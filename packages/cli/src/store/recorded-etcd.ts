@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { readRecordedCluster, type ObjectStore } from '@etcd-ops/core';
-import { isLoopback } from '@etcd-ops/core/addresses';
+import { addressOf, isLoopback } from '@etcd-ops/core/addresses';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
-import { addressOf } from '../options/etcd-spec.ts';
 import type { Options } from './locations.ts';
 import { withoutMissingFiles } from './daemon-specs.ts';
 

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError } from '@etcd-ops/core';
+import { addressOf } from '@etcd-ops/core/addresses';
 import { oneLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { checkEtcd } from '../run/check-etcd.ts';
@@ -48,8 +49,4 @@ export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolea
       { en: `etcd cannot be backed up from this host: ${oneLine(en)}`, zh: `无法从本机备份 etcd：${oneLine(zh)}` },
     ];
   }
-}
-
-function addressOf(endpoint: string): string {
-  return endpoint.replace(/^https?:\/\//, '').toLowerCase();
 }

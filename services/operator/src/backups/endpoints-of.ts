@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
+import { addressOf, withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import { conditionIn } from '../control/conditions.ts';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { OperatorSettings } from '../settings.ts';
@@ -25,11 +25,6 @@ export function withAcceptedEndpoints<Rules extends EndpointRules>(
   const isSpecAccepted = accepted?.reason === 'Registered' && accepted.observedGeneration === metadata.generation;
   const endpoints = [...registered, ...(isSpecAccepted ? (spec.etcd.endpoints ?? []) : [])];
   return { ...rules, acceptedAddresses: endpoints.map(addressOf) };
-}
-
-/** Returns the host and the port of an endpoint. */
-function addressOf(endpoint: string): string {
-  return withoutIpv4Brackets(endpoint).replace(/^[a-z]+:\/\//i, '');
 }
 
 /** Captures the namespace in `<service>.<namespace>.svc`, which may have a pod name before it and the cluster domain after it. */
