@@ -203,7 +203,14 @@ export { DURATION_PATTERN, durationMs } from './base/duration.ts';
 export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
-export { machineId, pidNamespaceId, processStart, processState, UNKNOWN_START } from './base/process-start.ts';
+export {
+  machineId,
+  pidNamespaceId,
+  processExists,
+  processStart,
+  processState,
+  UNKNOWN_START,
+} from './base/process-start.ts';
 export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './disk/disk-record.ts';
 export {
   containsEtcd,

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, readlink, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { processExists } from '@etcd-ops/core';
 
 /**
  * Identifies the process that owns a directory in the spool. A process id is unique only within one PID namespace: in two containers that
@@ -46,17 +47,13 @@ export async function isAbandoned(name: string, path: string, self: SpoolOwner, 
 
 function isAlive(pid: number, startedMs: number, self: SpoolOwner): boolean {
   // A container restarted in the same namespace has the same process id; the start time distinguishes the two processes.
-  if (pid === self.pid) return startedMs === self.startedMs;
-  try {
-    // Signal 0 only tests for the process. EPERM means that it exists, but belongs to another user.
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
-  }
+  return pid === self.pid ? startedMs === self.startedMs : processExists(pid);
 }
 
-/** Returns an id for this boot and PID namespace. A system without /proc has no containers, so all processes of a host see each other. */
+/**
+ * Returns an id for this boot and PID namespace. A system without /proc has no containers, so all processes of a host see each other. The
+ * id is stored in directory names, so it cannot be replaced by `pidNamespaceId`.
+ */
 async function readPidNamespaceId(): Promise<string> {
   const parts = await Promise.all([
     readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => hostname()),

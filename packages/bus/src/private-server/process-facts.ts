@@ -6,16 +6,13 @@ import { execChild, processStart as coreProcessStart, UNKNOWN_START } from '@etc
  * identify a process.
  */
 export async function processStart(pid: number): Promise<string | undefined> {
-  const stat = await readOrUndefined(`/proc/${pid}/stat`);
-  // Without /proc, ask `ps`. A process that exists but cannot be inspected gets the placeholder `UNKNOWN_START`.
-  if (stat === undefined) return (await psField(pid, 'lstart=')) ?? (isOpaque(pid) ? UNKNOWN_START : undefined);
-  // The name in parentheses may contain blanks and parentheses, so fields are counted from the last closing one.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  // Treat a zombie process as gone. It has already exited, and only its exit status has not been collected yet.
-  if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
+  const start = coreProcessStart(pid);
+  if (start === undefined) return undefined;
+  // Without /proc, ask `ps`. A process that exists but cannot be inspected keeps the placeholder.
+  if (start === UNKNOWN_START) return (await psField(pid, 'lstart=')) ?? UNKNOWN_START;
   const bootId = (await readOrUndefined('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
-  // `fields` begins with field 3, so this is field 22, `starttime`. It counts from the boot, so it is unique only with the boot ID.
-  return `${bootId}/${fields[19]}`;
+  // The start time counts from the boot, so it is unique only with the boot ID.
+  return `${bootId}/${start}`;
 }
 
 /** Returns the arguments of a process, joined by blanks; undefined when there is no such process. */
