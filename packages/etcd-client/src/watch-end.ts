@@ -33,18 +33,57 @@ export function endOfStream(connection: EtcdConnection, outcome: CallStatus): Wa
 }
 
 /** Returns the `WatchEnd` for a watch in which an error was thrown, or which the caller aborted. */
-export function endOfFailure(connection: EtcdConnection, error: unknown, signal: AbortSignal | undefined): WatchEnd {
+function endOfFailure(connection: EtcdConnection, error: unknown, signal: AbortSignal | undefined): WatchEnd {
   if (signal?.aborted === true) return { kind: 'aborted' };
   if (isEtcdOpsError(error)) return { kind: 'error', error };
   const message = `The watch at ${connection.endpoint} failed`;
   return { kind: 'error', error: new EtcdOpsError('ETCD_FAILED', { message, cause: error }) };
 }
 
-/**
- * Reports the end of a watch to the caller. An error is reported in a later turn of the event loop. On a closed connection, a new watch
- * fails immediately. Without the delay, a caller that keeps reopening the watch would never yield to timers and sockets.
- */
-export function reportEnd(end: WatchEnd, resolve: (end: WatchEnd) => void): void {
-  if (end.kind === 'error') setImmediate(() => resolve(end));
-  else resolve(end);
+/** Returns the outcome of a watch that etcd has cancelled. A missing leader is an error, because no history was lost. */
+export function endOfCancel(error: EtcdOpsError, compactRevision: number, reason: string): WatchEnd {
+  if (error.code === 'ETCD_NO_LEADER') return { kind: 'error', error };
+  return { kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason };
+}
+
+/** Ends a watch exactly once, at the latest when its signal is aborted. */
+export class WatchLifetime {
+  readonly #connection: EtcdConnection;
+  readonly #signal: AbortSignal | undefined;
+  readonly #stop: () => void;
+  readonly #closing = Promise.withResolvers<WatchEnd>();
+  readonly closed = this.#closing.promise;
+  #hasEnded = false;
+
+  /** @param stop Releases the watch's call and timers. It is called at once if the signal is already aborted. */
+  constructor(connection: EtcdConnection, signal: AbortSignal | undefined, stop: () => void) {
+    this.#connection = connection;
+    this.#signal = signal;
+    this.#stop = stop;
+    signal?.addEventListener('abort', this.abort, { once: true });
+    if (signal?.aborted === true) this.abort();
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  readonly abort = (): void => this.end({ kind: 'aborted' });
+
+  fail(error: unknown): void {
+    this.end(endOfFailure(this.#connection, error, this.#signal));
+  }
+
+  /**
+   * Stops the watch, and settles `closed`. An error is reported in a later turn of the event loop. On a closed connection, a new watch
+   * fails immediately. Without the delay, a caller that keeps reopening the watch would never yield to timers and sockets.
+   */
+  end(end: WatchEnd): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#signal?.removeEventListener('abort', this.abort);
+    this.#stop();
+    if (end.kind === 'error') setImmediate(() => this.#closing.resolve(end));
+    else this.#closing.resolve(end);
+  }
 }

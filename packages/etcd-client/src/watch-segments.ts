@@ -5,7 +5,7 @@ import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import type { MessageCall } from './grpc/message-call.ts';
 import { peekWatchResponse, type WatchPeek } from './watch-segments-peek.ts';
 import { SegmentQueue, type QueuedResponse, type SegmentLimits } from './watch-segments-queue.ts';
-import { endOfFailure, endOfStream, reportEnd, WATCH_METHOD, type WatchEnd } from './watch-end.ts';
+import { endOfCancel, endOfStream, WATCH_METHOD, WatchLifetime, type WatchEnd } from './watch-end.ts';
 import type { WatchOptions, WatchSink } from './watch.ts';
 import { encodeWatchCancel, encodeWatchCreate } from './wire/requests.ts';
 import type { ResponseHeader } from './wire/responses.ts';
@@ -39,7 +39,7 @@ export class SegmentedWatch {
   /** The revisions of the segment that is being delivered, and the number of its rows in the current response. `clipped` shares it. */
   readonly #clip = { first: 0, last: 0, rows: 0 };
   #partialResponse: WatchPeek | undefined;
-  readonly #closing = Promise.withResolvers<WatchEnd>();
+  readonly #lifetime: WatchLifetime;
   #call: MessageCall | undefined;
   #silenceTimer: ResponseTimer | undefined;
   /** The watch IDs that etcd has not confirmed yet. */
@@ -52,7 +52,6 @@ export class SegmentedWatch {
   #reading = false;
   /** True while the delivery of the next response is scheduled. */
   #delivering = false;
-  #ended = false;
 
   constructor(connection: EtcdConnection, options: SegmentedWatchOptions, onHeader: (header: ResponseHeader) => void) {
     this.#connection = connection;
@@ -60,10 +59,9 @@ export class SegmentedWatch {
     this.#onHeader = onHeader;
     this.#queue = new SegmentQueue(options.startRevision, options.headRevision, options.segments);
     this.#scanner = new WatchScanner(clipped(options.sink, this.#clip));
-    this.closed = this.#closing.promise;
-    options.signal?.addEventListener('abort', this.#abort, { once: true });
-    if (options.signal?.aborted === true) this.cancel();
-    else void this.#open();
+    this.#lifetime = new WatchLifetime(connection, options.signal, () => this.#stop());
+    this.closed = this.#lifetime.closed;
+    if (!this.#lifetime.hasEnded) void this.#open();
   }
 
   /** True once the watch has caught up, so that only the tail is still open. */
@@ -83,15 +81,13 @@ export class SegmentedWatch {
 
   /** Ends the watch with the outcome `aborted`. No event is delivered afterwards. */
   cancel(): void {
-    this.#end({ kind: 'aborted' });
+    this.#lifetime.abort();
   }
-
-  readonly #abort = (): void => this.cancel();
 
   async #open(): Promise<void> {
     try {
       const token = await this.#connection.token(this.#options.signal);
-      if (this.#ended) return;
+      if (this.#lifetime.hasEnded) return;
       this.#call = this.#connection.stream(WATCH_METHOD, token, {
         ...REQUIRE_LEADER,
         partBytes: this.#options.partBytes,
@@ -102,14 +98,14 @@ export class SegmentedWatch {
       });
       this.#openAndRead();
     } catch (error) {
-      this.#fail(error);
+      this.#lifetime.fail(error);
     }
   }
 
   /** Opens as many segments as the limits allow. It then continues reading, unless a response is ready to be delivered. */
   #openAndRead(): void {
     const call = this.#call;
-    if (call === undefined || this.#ended || this.#paused || this.#delivering) return;
+    if (call === undefined || this.#lifetime.hasEnded || this.#paused || this.#delivering) return;
     this.#openNext(call);
     if (!this.#reading) {
       this.#reading = true;
@@ -151,7 +147,7 @@ export class SegmentedWatch {
   }
 
   #onMessage(message: Buffer, isPart: boolean): void {
-    if (this.#ended) return;
+    if (this.#lifetime.hasEnded) return;
     this.#reading = false;
     this.#clearSilenceTimer();
     try {
@@ -160,13 +156,13 @@ export class SegmentedWatch {
       const peek = { ...peekWatchResponse(message, this.#partialResponse), fragment: isPart };
       this.#partialResponse = isPart ? peek : undefined;
       this.#handleMetadata(peek);
-      if (this.#ended) return;
+      if (this.#lifetime.hasEnded) return;
       // The message is copied, because it may have to wait until the earlier segments are delivered.
       const kept = peek.eventCount > 0 ? copyOf(message) : NOTHING;
       for (const watchId of this.#queue.receive(kept, peek)) this.#call?.send(encodeWatchCancel(watchId));
       this.#deliver();
     } catch (error) {
-      this.#fail(error);
+      this.#lifetime.fail(error);
     }
   }
 
@@ -192,12 +188,12 @@ export class SegmentedWatch {
     const failure: CallStatus = { code: status.UNKNOWN, details: reason };
     // If etcd rejected the auth token, `watchNeedsLogin` drops that token, so that the next watch logs in again.
     this.#connection.watchNeedsLogin(failure);
-    this.#end({ kind: 'error', error: this.#connection.failure(WATCH_METHOD, failure) });
+    this.#lifetime.end({ kind: 'error', error: this.#connection.failure(WATCH_METHOD, failure) });
   }
 
   /** Delivers the next response in revision order, and schedules the following response for a later turn of the event loop. */
   #deliver(): void {
-    if (this.#ended || this.#paused || this.#delivering) return;
+    if (this.#lifetime.hasEnded || this.#paused || this.#delivering) return;
     try {
       const next = this.#queue.take();
       if (next === undefined) {
@@ -213,7 +209,7 @@ export class SegmentedWatch {
         });
       }
     } catch (error) {
-      this.#fail(error);
+      this.#lifetime.fail(error);
     }
   }
 
@@ -229,36 +225,27 @@ export class SegmentedWatch {
     const complete = !peek.fragment || peek.lastMain > segment.last;
     const endsSplit = complete && this.#isSplit;
     // Without rows, the sink is called only to tell it that a split revision is complete.
-    if ((clip.rows === 0 && !endsSplit) || this.#ended) return;
+    if ((clip.rows === 0 && !endsSplit) || this.#lifetime.hasEnded) return;
     this.#isSplit = !complete;
     this.#options.sink.batch(complete, peek.header?.revision ?? 0);
   }
 
   #endCanceled({ compactRevision, reason }: { compactRevision: number; reason: string }): void {
     const error = this.#connection.failure(WATCH_METHOD, { code: status.UNKNOWN, details: reason });
-    if (error.code === 'ETCD_NO_LEADER') this.#end({ kind: 'error', error });
-    else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason });
+    this.#lifetime.end(endOfCancel(error, compactRevision, reason));
   }
 
   #onEnd(outcome: CallStatus): void {
-    if (this.#ended) return;
+    if (this.#lifetime.hasEnded) return;
     // The result is unused: the call drops a rejected token, so that the next watch logs in again.
     this.#connection.needsLogin(outcome);
-    this.#end(endOfStream(this.#connection, outcome));
+    this.#lifetime.end(endOfStream(this.#connection, outcome));
   }
 
-  #fail(error: unknown): void {
-    this.#end(endOfFailure(this.#connection, error, this.#options.signal));
-  }
-
-  #end(end: WatchEnd): void {
-    if (this.#ended) return;
-    this.#ended = true;
+  #stop(): void {
     this.#scanner.stopped = true;
     this.#silenceTimer?.clear();
-    this.#options.signal?.removeEventListener('abort', this.#abort);
     this.#call?.cancel();
-    reportEnd(end, this.#closing.resolve);
   }
 }
 

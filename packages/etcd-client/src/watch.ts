@@ -4,7 +4,7 @@ import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import type { CallToken } from './grpc/member-logins.ts';
 import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import type { MessageCall, MessageCallOptions } from './grpc/message-call.ts';
-import { endOfFailure, endOfStream, reportEnd, WATCH_METHOD, type WatchEnd } from './watch-end.ts';
+import { endOfCancel, endOfStream, WATCH_METHOD, WatchLifetime, type WatchEnd } from './watch-end.ts';
 import { encodeWatchCreate, encodeWatchProgress, type WatchRange } from './wire/requests.ts';
 import type { ResponseHeader } from './wire/responses.ts';
 import { WatchScanner, type RowSink, type WatchResponseFacts } from './wire/watch-scanner.ts';
@@ -57,7 +57,7 @@ export class Watch {
   readonly #options: WatchOptions;
   readonly #scanner: WatchScanner;
   readonly #onHeader: (header: ResponseHeader) => void;
-  readonly #closing = Promise.withResolvers<WatchEnd>();
+  readonly #lifetime: WatchLifetime;
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
   #createTimer: ResponseTimer | undefined;
@@ -67,17 +67,15 @@ export class Watch {
   #loggedInAgain = false;
   #paused = false;
   #readsOnResume = false;
-  #ended = false;
 
   constructor(connection: EtcdConnection, options: WatchOptions, onHeader: (header: ResponseHeader) => void) {
     this.#connection = connection;
     this.#options = options;
     this.#onHeader = onHeader;
     this.#scanner = new WatchScanner(options.sink);
-    this.closed = this.#closing.promise;
-    options.signal?.addEventListener('abort', this.#abort, { once: true });
-    if (options.signal?.aborted === true) this.cancel();
-    else void this.#open();
+    this.#lifetime = new WatchLifetime(connection, options.signal, () => this.#stop());
+    this.closed = this.#lifetime.closed;
+    if (!this.#lifetime.hasEnded) void this.#open();
   }
 
   get paused(): boolean {
@@ -96,15 +94,13 @@ export class Watch {
 
   /** Ends the watch with the outcome `aborted`. No event is delivered afterwards. */
   cancel(): void {
-    this.#end({ kind: 'aborted' });
+    this.#lifetime.abort();
   }
 
   /** Requests a progress notification. Before etcd 3.4.25 and 3.5.8, it may report a revision whose events have not arrived yet. */
   requestProgress(): void {
     this.#call?.send(encodeWatchProgress());
   }
-
-  readonly #abort = (): void => this.cancel();
 
   async #open(): Promise<void> {
     const {
@@ -120,7 +116,7 @@ export class Watch {
     try {
       const token = await this.#connection.token(signal, WATCH_METHOD);
       this.#token = token;
-      if (this.#ended) return;
+      if (this.#lifetime.hasEnded) return;
       const call = this.#connection.stream(WATCH_METHOD, token, {
         ...REQUIRE_LEADER,
         partBytes,
@@ -137,7 +133,7 @@ export class Watch {
       }, createTimeoutMs);
       this.#readNext();
     } catch (error) {
-      this.#fail(error);
+      this.#lifetime.fail(error);
     }
   }
 
@@ -147,18 +143,18 @@ export class Watch {
   }
 
   #onMessage(call: MessageCall, message: Buffer, isPart: boolean): void {
-    if (this.#ended || call !== this.#call) return;
+    if (this.#lifetime.hasEnded || call !== this.#call) return;
     try {
       const facts = this.#scanner.scan(message, this.#partialResponse);
       this.#partialResponse = isPart ? facts : undefined;
-      if (this.#ended) return;
+      if (this.#lifetime.hasEnded) return;
       if (isPart) this.#deliverPart(facts);
       else this.#deliver(facts);
     } catch (error) {
-      this.#fail(error);
+      this.#lifetime.fail(error);
     }
     // Do not continue reading if this call was replaced by a new one, which happens after a token has expired.
-    if (!this.#ended && call === this.#call) this.#readNext();
+    if (!this.#lifetime.hasEnded && call === this.#call) this.#readNext();
   }
 
   /** Delivers one part of a response. etcd writes the fields in the order of their numbers, so the header arrives before the events. */
@@ -179,7 +175,7 @@ export class Watch {
       this.#created = true;
       this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
       // The confirmation may already carry events, and the sink may have cancelled the watch in `created`.
-      if (facts.eventCount > 0 && !this.#ended) this.#options.sink.batch(!facts.fragment, revision);
+      if (facts.eventCount > 0 && !this.#lifetime.hasEnded) this.#options.sink.batch(!facts.fragment, revision);
     } else if (facts.eventCount > 0) {
       this.#options.sink.batch(!facts.fragment, revision);
     } else {
@@ -194,9 +190,8 @@ export class Watch {
     const error = this.#connection.failure(WATCH_METHOD, failure);
     // If etcd refused the watch because of a missing permission or leader, report an error with that code. Reporting a cancelled watch
     // would wrongly suggest that history was lost.
-    if (isRefusal && isEtcdOpsError(error) && error.code !== 'ETCD_FAILED') this.#end({ kind: 'error', error });
-    else if (error.code === 'ETCD_NO_LEADER') this.#end({ kind: 'error', error });
-    else this.#end({ kind: 'canceled', ...(compactRevision > 0 && { compactRevision }), reason: cancelReason });
+    const isKnownRefusal = isRefusal && isEtcdOpsError(error) && error.code !== 'ETCD_FAILED';
+    this.#lifetime.end(isKnownRefusal ? { kind: 'error', error } : endOfCancel(error, compactRevision, cancelReason));
   }
 
   /** Reopens the watch with a new token if the old token has expired. This happens at most once, and only before anything has arrived. */
@@ -212,21 +207,13 @@ export class Watch {
   }
 
   #onEnd(call: MessageCall, outcome: CallStatus): void {
-    if (this.#ended || call !== this.#call || this.#loginAgain(outcome)) return;
-    this.#end(endOfStream(this.#connection, outcome));
+    if (this.#lifetime.hasEnded || call !== this.#call || this.#loginAgain(outcome)) return;
+    this.#lifetime.end(endOfStream(this.#connection, outcome));
   }
 
-  #fail(error: unknown): void {
-    this.#end(endOfFailure(this.#connection, error, this.#options.signal));
-  }
-
-  #end(end: WatchEnd): void {
-    if (this.#ended) return;
-    this.#ended = true;
+  #stop(): void {
     this.#scanner.stopped = true;
     this.#createTimer?.clear();
-    this.#options.signal?.removeEventListener('abort', this.#abort);
     this.#call?.cancel();
-    reportEnd(end, this.#closing.resolve);
   }
 }
