@@ -80,7 +80,12 @@ export {
   type RecipientsSpec,
 } from './formats/encryption/recipients.ts';
 export { digestFits, plainDigest, SEALED_DIGEST, sealDigest } from './formats/encryption/sealed-digest.ts';
-export { checkMemberSpecs, parseInitialCluster, type MemberSpec } from './formats/datadir/initial-cluster.ts';
+export {
+  checkMemberSpecs,
+  formatInitialCluster,
+  parseInitialCluster,
+  type MemberSpec,
+} from './formats/datadir/initial-cluster.ts';
 export { computeMembership, type Membership } from './formats/datadir/membership.ts';
 export { readProvenance, readReceiptIn, RECEIPT_NAME, type Provenance } from './formats/datadir/receipt.ts';
 export { readRaftSnapshot } from './formats/datadir/raft-snapshot-reader.ts';

@@ -1,9 +1,8 @@
 import { posix } from 'node:path';
-import type { MemberSpec } from '@etcd-ops/core';
+import { formatInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { shellLine, shellSequence, shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { parseDocument, type ScalarTag } from 'yaml';
 import { formatYaml } from '../yaml/index.ts';
-import { initialClusterOf } from '../recover/old-members.ts';
 import { JOIN_MARK } from './host-functions.ts';
 import { awaitEtcd, startService, stopEtcd, stopKubernetes, type Wait } from './host-services.ts';
 import type { HostEtcd } from './inspect/inspect-host.ts';
@@ -65,7 +64,7 @@ export function joinSettings(
   // Discovery flags are cleared, because etcd rejects them together with `--initial-cluster`.
   const discovery = [...flags.keys()].filter((flag) => /^discovery(?:-srv|-token)?$/.test(flag));
   const changes = new Map([
-    ['initial-cluster', initialClusterOf(members)],
+    ['initial-cluster', formatInitialCluster(members)],
     ['initial-cluster-state', 'existing'],
     ...discovery.map((flag): [string, string] => [flag, '']),
   ]);

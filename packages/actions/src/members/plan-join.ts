@@ -1,4 +1,4 @@
-import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
+import { EtcdOpsError, formatInitialCluster, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
 import type { Assessment } from '@etcd-ops/health/members';
 import type { LearnedSettings } from '../start-files/learn-settings.ts';
@@ -12,7 +12,7 @@ export const DATA_DIR = '/var/lib/etcd';
 /** Parses the new member like an entry of --initial-cluster, with the same rules for names and URLs. */
 export function newMember(name: string, peerUrls: readonly string[]): MemberSpec {
   try {
-    return parseInitialCluster(peerUrls.map((url) => `${name}=${url}`).join(','))[0]!;
+    return parseInitialCluster(formatInitialCluster([{ name, peerUrls }]))[0]!;
   } catch (error) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -67,7 +67,7 @@ export function planJoin(
       },
     },
     {
-      clientUrls: clientUrls.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(','),
+      clientUrls: formatInitialCluster(clientUrls),
       owner: options.owner,
       memberConfig: options.memberConfig,
     },

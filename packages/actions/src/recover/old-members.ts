@@ -1,4 +1,4 @@
-import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
+import { EtcdOpsError, formatInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import {
@@ -102,7 +102,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     'recover',
     'quorum',
     '--initial-cluster',
-    initialClusterOf(members),
+    formatInitialCluster(members),
     ...(assumedStopped.length + more.length === 0 ? [] : ['--stopped', [...assumedStopped, ...more].join(',')]),
     ...(old.clientUrls === undefined ? [] : ['--client-urls', old.clientUrls.join(',')]),
   ];
@@ -183,8 +183,4 @@ function stopAllAdvice({ mayHaveQuorum }: OldCluster, silent: readonly string[])
 
 function hostOf(url: string): string | undefined {
   return URL.parse(url.includes('://') ? url : `http://${url}`)?.hostname;
-}
-
-export function initialClusterOf(members: readonly MemberSpec[]): string {
-  return members.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(',');
 }

@@ -2,6 +2,7 @@ import { resolve, join } from 'node:path';
 import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAnswer } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
+  formatInitialCluster,
   isEtcdOpsError,
   orError,
   parseInitialCluster,
@@ -38,7 +39,7 @@ import { DIRECTORY_TEXTS } from './directory-texts.ts';
 import { pathForMember } from './host-commands.ts';
 import { readLastState, withoutDamaged, type LastState } from './last-state.ts';
 import { findNewCluster, newClusterOf } from './new-cluster.ts';
-import { askOldAddresses, initialClusterOf, obstacleOf, type OldCluster } from './old-members.ts';
+import { askOldAddresses, obstacleOf, type OldCluster } from './old-members.ts';
 import { keptClientUrls } from './plan-member.ts';
 import { membersWithoutData, readRecord, type QuorumRecord } from './quorum-record.ts';
 import { quorumRequestSchema, type QuorumRequest, type SettledQuorumRequest } from './recover-request.ts';
@@ -250,7 +251,7 @@ function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
     zh: '从本机得不到任何旧成员的响应，因此需要给出新集群的成员',
   };
   const example = 'm1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380,m3=https://10.0.0.3:2380';
-  const words = ['recover', 'quorum', '--initial-cluster', initialClusterOf(recorded)];
+  const words = ['recover', 'quorum', '--initial-cluster', formatInitialCluster(recorded)];
   const wayOut =
     recorded.length === 0
       ? {
@@ -442,7 +443,7 @@ function recordFor(
   wanted: Pick<QuorumRecord, 'timeline' | 'revision' | 'isOnHosts' | 'isFromDataDir'>,
   dataDirFor: (token: string) => string,
 ): Pick<Rebuild, 'record' | 'isContinued'> {
-  const initialCluster = initialClusterOf(old.members);
+  const initialCluster = formatInitialCluster(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
     // The host scripts may have moved aside the directory that the interrupted run restored from. That run's data may then be newer than
     // what can be found now. At the same revision, data from a directory counts as newer than the backups.

@@ -1,4 +1,4 @@
-import { EtcdOpsError, parseInitialCluster, type MemberSpec, type Remedy } from '@etcd-ops/core';
+import { EtcdOpsError, formatInitialCluster, parseInitialCluster, type MemberSpec, type Remedy } from '@etcd-ops/core';
 import { carrySettings } from './carry-settings.ts';
 import { readMemberConfig, type MemberConfig } from './member-config.ts';
 import type { MemberStart, PlannedStart, TlsFiles } from './member-start.ts';
@@ -41,9 +41,7 @@ export function planStart(
   options: StartOptions,
 ): MemberStart[] {
   const clientUrls = clientUrlsOf(input.initialCluster, options.clientUrls);
-  const initialCluster = input.initialCluster
-    .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
-    .join(',');
+  const initialCluster = formatInitialCluster(input.initialCluster);
   const { learned = {}, assumed: isDefault = { dataDir: false, clientUrls: options.clientUrls === undefined } } = input;
   const certificates = (options.cacert ?? options.cert ?? options.key) !== undefined;
   // `setByUser` names the values that the member's configuration must not override.

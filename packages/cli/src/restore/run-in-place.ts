@@ -9,6 +9,7 @@ import {
   refuseOtherCluster,
   withWarnings,
 } from '@etcd-ops/actions/restore';
+import { formatInitialCluster } from '@etcd-ops/core';
 import { ownText } from '@etcd-ops/texts';
 import { noteIdleFlags } from '../options/idle-flags.ts';
 import { memberFlags } from '../options/member-options.ts';
@@ -74,5 +75,5 @@ function initialClusterOf({ name, initialCluster, initialAdvertisePeerUrls }: Re
   if (initialCluster !== memberFlags.initialCluster.defaultValue) {
     return initialCluster;
   }
-  return (initialAdvertisePeerUrls ?? ['http://localhost:2380']).map((url) => `${name}=${url}`).join(',');
+  return formatInitialCluster([{ name, peerUrls: initialAdvertisePeerUrls ?? ['http://localhost:2380'] }]);
 }

@@ -1,7 +1,8 @@
+import { formatInitialCluster } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { EtcdFlags } from './etcd-flags.ts';
 import { pauseFirst } from './other-owners.ts';
-import { initialClusterOf, planMembers } from './plan-members.ts';
+import { planMembers } from './plan-members.ts';
 import type { Container, StatefulSet } from './stateful-set.ts';
 
 const POD = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
@@ -66,7 +67,7 @@ test.for<[string, Partial<Container>]>([
   ],
 ])('members are read from %s', ([, container]) => {
   const { members, clusterToken } = plan(setOf(container));
-  expect([initialClusterOf(members), clusterToken]).toEqual([TWO, 'etcd-cluster']);
+  expect([formatInitialCluster(members), clusterToken]).toEqual([TWO, 'etcd-cluster']);
   expect(members[1]!.data).toEqual({ path: '/var/lib/etcd', claim: 'data-etcd-1', mountPath: '/var/lib/etcd' });
 });
 
@@ -89,7 +90,7 @@ test('the task names what a file of settings hides', () => {
 
 test('a StatefulSet that is stopped has the members of its initial cluster', () => {
   const stopped = setOf({ ...PLAIN, args: [...PLAIN.args, `--initial-cluster=${TWO}`] }, { replicas: 0 });
-  expect(initialClusterOf(plan(stopped).members)).toBe(TWO);
+  expect(formatInitialCluster(plan(stopped).members)).toBe(TWO);
 });
 
 test('a log on a volume of its own is found', () => {

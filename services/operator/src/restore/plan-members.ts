@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { describeError, parseInitialCluster } from '@etcd-ops/core';
+import { describeError, formatInitialCluster, parseInitialCluster } from '@etcd-ops/core';
 import type { TaskSpec, VolumeOptions } from '../resources/etcd-task.ts';
 import type { PlannedMember, VolumeLocation } from '../resources/task-plan.ts';
 import { TaskFailure } from '../tasks/task-run.ts';
@@ -133,10 +133,6 @@ export function etcdContainer({ metadata, spec }: StatefulSet, options: VolumeOp
   );
 }
 
-export function initialClusterOf(members: readonly PlannedMember[]): string {
-  return members.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(',');
-}
-
 /** The number of members in `--initial-cluster`; 0 if that is not known. A member may be listed with several URLs. */
 function initialClusterSize(flags: EtcdFlags): number {
   const entries = resolvedValue(flags.get('initial-cluster'))?.split(',') ?? [];
@@ -223,7 +219,7 @@ function checkDistinct(members: readonly PlannedMember[], field: string): void {
     );
   }
   try {
-    parseInitialCluster(initialClusterOf(members));
+    parseInitialCluster(formatInitialCluster(members));
   } catch (error) {
     throw new TaskFailure(`${describeError(error)}. Set the peer URL in ${field}.peerUrl.`);
   }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
-import { raisedTerm } from '@etcd-ops/core';
+import { formatInitialCluster, raisedTerm } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { environmentName, parseSecretPath } from '@etcd-ops/service-kit';
 import { OWN_LABELS } from '../operator.ts';
@@ -12,7 +12,7 @@ import type { TaskRun } from '../tasks/task-run.ts';
 import type { JobSettings } from '../volume-job/job-settings.ts';
 import { parseReport, VOLUME_FULL, type VolumeReport } from '../volume-job/volume-report.ts';
 import { hashKeptPasswords } from './check-passwords.ts';
-import { etcdContainer, initialClusterOf } from './plan-members.ts';
+import { etcdContainer } from './plan-members.ts';
 import { jobResources } from './job-resources.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { restoredRepository } from './source/restored-repository.ts';
@@ -337,7 +337,7 @@ export class VolumeJobs {
       // Derive the raft term from the step's start time in the task's status, so that all members get the same term.
       jobRaftTerm: raisedTerm(Date.parse(status.stepStartedAt ?? this.#run.now())),
       jobMember: member.name,
-      jobInitialCluster: initialClusterOf(this.#members),
+      jobInitialCluster: formatInitialCluster(this.#members),
       jobClusterToken: clusterToken,
     };
   }

@@ -40,6 +40,11 @@ export function parseInitialCluster(text: string): MemberSpec[] {
   return checkMemberSpecs([...urlsByName].map(([name, peerUrls]) => ({ name, peerUrls })));
 }
 
+/** Formats members in the syntax of etcd's `--initial-cluster`. */
+export function formatInitialCluster(members: readonly { name: string; peerUrls: readonly string[] }[]): string {
+  return members.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(',');
+}
+
 /** Checks and normalises members given as objects; parseInitialCluster uses it as well. */
 export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
   if (specs.length === 0) throw usageError({ en: 'it lists no members', zh: '没有列出任何成员' });
