@@ -18,6 +18,7 @@ export { describeFreshness } from './freshness.ts';
 export { isUnknownState, MOMENT_OPTIONS, statesOffered } from './states-offered.ts';
 export { sentWarningsIn, warningTexts, whyStateIsUnknownZh } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
+export { comparePositions } from '@etcd-ops/core/history-position';
 export { showTimesIn, withShownTimes } from './shown-zone.ts';
 export { deletionStanding, needsComparison, type DeletionStanding } from './deletion-standing.ts';
 export {

@@ -1,5 +1,5 @@
 import { lastEvent, positionKey, positions, type Bus } from '@etcd-ops/bus';
-import { repositoryHead, type ObjectStore, type Revision } from '@etcd-ops/core';
+import { comparePositions, repositoryHead, type ObjectStore, type Revision } from '@etcd-ops/core';
 import { clusterIdOfTimeline } from './repository-records.ts';
 
 /** The newest known point in a cluster's history. A new full snapshot is checked against it, to detect a lagging or restored etcd. */
@@ -45,6 +45,5 @@ async function durableAnchor(bus: Bus, store: ObjectStore, cluster: string): Pro
 /** Returns the newer of two points in a cluster's history, or the first argument if both are equal. */
 function newer(one: HistoryAnchor | undefined, other: HistoryAnchor | undefined): HistoryAnchor | undefined {
   if (one === undefined || other === undefined) return one ?? other;
-  const isOtherNewer = one.timeline === other.timeline ? other.revision > one.revision : other.timeline > one.timeline;
-  return isOtherNewer ? other : one;
+  return comparePositions(other, one) > 0 ? other : one;
 }

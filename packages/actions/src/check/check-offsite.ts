@@ -1,5 +1,6 @@
 import type { DestinationSpec } from '@etcd-ops/bus';
 import {
+  comparePositions,
   EtcdOpsError,
   orError,
   readInventory,
@@ -121,7 +122,7 @@ async function judgeCopy(
         });
   }
   // The copy is behind if it is on an earlier timeline, or at an earlier revision of the same timeline.
-  if (due !== undefined && (due.timeline - copied.timeline || due.revision - copied.to) > 0) {
+  if (due !== undefined && comparePositions(due, { timeline: copied.timeline, revision: copied.to }) > 0) {
     const [has, needs] = [
       revisionOfTimeline(copied.to, copied.timeline),
       revisionOfTimeline(due.revision, due.timeline),

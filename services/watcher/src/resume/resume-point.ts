@@ -1,4 +1,4 @@
-import type { Revision } from '@etcd-ops/core';
+import { comparePositions, type Revision } from '@etcd-ops/core';
 
 /** The last captured revision, and the information that was recorded with it. */
 export interface CapturedPoint {
@@ -72,7 +72,7 @@ export function findResumePoint(sources: ResumeSources): ResumePoint | undefined
 }
 
 export function isNewer(point: CapturedPoint, other: CapturedPoint): boolean {
-  return point.timeline === other.timeline ? point.revision > other.revision : point.timeline > other.timeline;
+  return comparePositions(point, other) > 0;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { connectStream, isReached, lastDone, lastDoneKey, streamFacts, type EventWriter } from '@etcd-ops/bus';
-import { describeError } from '@etcd-ops/core';
+import { comparePositions, describeError } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { readDurablePoint } from '../resume/captured-points.ts';
 import type { TtlBacklog } from '../leases/ttl-backlog.ts';
@@ -120,9 +120,6 @@ interface Poll {
 function isStuck(before: Poll, { durable, cut: lastDeltaAt }: Poll): boolean {
   const hasNewDelta = lastDeltaAt !== undefined && lastDeltaAt !== before.cut;
   const isUnmoved = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;
-  const isBehind =
-    durable === undefined ||
-    durable.timeline < before.captured.timeline ||
-    (durable.timeline === before.captured.timeline && durable.revision < before.captured.revision);
+  const isBehind = durable === undefined || comparePositions(durable, before.captured) < 0;
   return hasNewDelta && isUnmoved && isBehind;
 }

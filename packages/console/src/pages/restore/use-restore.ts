@@ -1,4 +1,5 @@
 import type { RestoreBody, RestorePlan } from '@etcd-ops/http-api';
+import { comparePositions } from '@etcd-ops/texts';
 import {
   keepPreviousData,
   useMutation,
@@ -62,11 +63,7 @@ export function useFollowedPlan(
 ): void {
   const newest = useTimeline(cluster).data?.newest;
   const { data, refetch } = restore?.plan ?? {};
-  const isOld =
-    newest !== undefined &&
-    data !== undefined &&
-    restore?.begun === undefined &&
-    (newest.timeline - data.timeline || newest.revision - data.revision) > 0;
+  const isOld = restore?.begun === undefined && comparePositions(newest, data) > 0;
   useEffect(() => {
     if (isOld) void refetch?.({ cancelRefetch: false });
   }, [isOld, newest?.revision, refetch]);

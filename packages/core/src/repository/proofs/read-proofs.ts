@@ -3,6 +3,7 @@ import { fetchAll } from '../../base/prefetch.ts';
 import { isUnavailable } from '../../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { comparePositions } from '../history-position.ts';
 import { inPresentFolder } from '../renamed-folder.ts';
 import {
   proofKey,
@@ -333,7 +334,7 @@ function isFailedEdge({ proof, verdict }: ProofEntry): boolean {
 
 /** Orders verification results newest first. If the times are equal, the snapshot with the higher revision comes first. */
 function byTimeOfProof(left: ProofEntry, right: ProofEntry): number {
-  return right.provedAtMs - left.provedAtMs || right.timeline - left.timeline || right.revision - left.revision;
+  return right.provedAtMs - left.provedAtMs || comparePositions(right, left);
 }
 
 function withSignal({ signal }: Cancellable): { signal?: AbortSignal } {
