@@ -1,4 +1,5 @@
 export { fullsAndDeltas, numberOf, revisionOfTimeline, revisionRange } from './counts.ts';
+export { anchorOf } from './anchor-of.ts';
 export { changeLine } from './change-line.ts';
 export { commandPrefix, shownPrefix, suggestSudo } from './prefix-env.ts';
 export { withoutSavedFlags, type SavedFlags } from './saved-flags.ts';

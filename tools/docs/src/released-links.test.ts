@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { anchorOf } from '@etcd-ops/texts';
 import { expect, test } from 'vitest';
 import { FIXTURES } from './released/recorded-interfaces.ts';
-import { anchorOf } from './runbook-pages.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 

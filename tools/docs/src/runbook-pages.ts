@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { anchorOf } from '@etcd-ops/texts';
 
 const DIRECTORY = join(import.meta.dirname, '..', '..', '..', 'docs', 'operations');
 
@@ -39,12 +40,4 @@ function sectionsIn(page: string): [string, Section][] {
     const anchor = id ?? anchorOf(title);
     return [anchor, { title, address: `operations/${page}#${anchor}` }];
   });
-}
-
-/** Returns the anchor that GitHub creates for a heading. */
-export function anchorOf(title: string): string {
-  return title
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
-    .replaceAll(' ', '-');
 }

@@ -22,6 +22,10 @@ test('a section ends at the next heading of its rank, and a comment in a block o
   expect(manualSection(PAGE, 'a-comment')).toBeUndefined();
 });
 
+test('the anchor of a heading keeps its Chinese letters', () => {
+  expect(manualSection('# 页面\n## 磁盘已满：`gc`\n正文', '磁盘已满gc')).toBe('正文');
+});
+
 test('a page without an anchor is shown whole, below its title', () => {
   expect(manualSection(PAGE, '')).toMatch(/^\*\*It is full.*正文$/su);
 });

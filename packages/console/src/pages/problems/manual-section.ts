@@ -1,3 +1,5 @@
+import { anchorOf } from '@etcd-ops/texts';
+
 /** Matches a heading such as `## <a id="room"></a>Disk space`. The groups are the `#` marks, the optional anchor and the title. */
 const HEADING = /^(#+) (?:<a id="([^"]+)"><\/a>)?(.*)$/;
 
@@ -18,12 +20,4 @@ export function manualSection(page: string, anchor: string): string | undefined 
     else if (hashes !== undefined && ['', id ?? anchorOf(title)].includes(anchor)) sectionLevel = hashes.length;
   }
   return sectionLevel === undefined ? undefined : section.join('\n').trim();
-}
-
-/** Returns the anchor of a heading, by the same rule as GitHub. */
-function anchorOf(title: string): string {
-  return title
-    .replaceAll(/[^\w -]/g, '')
-    .replaceAll(' ', '-')
-    .toLowerCase();
 }
