@@ -352,6 +352,7 @@ export {
   type RollbackRequestOptions,
 } from './messages/api/rollback-api.ts';
 export { undeleteReportShape } from './messages/undelete-report.ts';
+export { warningsShape } from './messages/warnings-shape.ts';
 export { isRepeatedTask, repeatedTaskId } from './tasks/repeated-task.ts';
 export { removeLostConsumers, requireSoundStreams } from './private-server/sound-streams.ts';
 export { followDiskErrors, takesWrites } from './private-server/takes-writes.ts';

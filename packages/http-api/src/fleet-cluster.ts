@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { memberSchema } from '@etcd-ops/actions/live/schemas';
-import { backupFreshnessSchema } from '@etcd-ops/bus';
+import { backupFreshnessSchema, warningsShape } from '@etcd-ops/bus';
 import { clusterPathSchema } from './common.ts';
-import { revisionSchema, timeSchema, warningsShape } from '@etcd-ops/actions/browse/schemas';
+import { revisionSchema, timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { describedFailureSchema, fleetClusterSchema, serviceProblemsSchema } from './fleet.ts';
 import { levelSchema } from './verdict.ts';
 

@@ -20,18 +20,9 @@ export { isUnknownState, MOMENT_OPTIONS, statesOffered } from './states-offered.
 export { sentWarningsIn, warningTexts, whyStateIsUnknownZh } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from '@etcd-ops/core/remedy';
 export { comparePositions } from '@etcd-ops/core/history-position';
-export { showTimesIn, withShownTimes } from './shown-zone.ts';
+export { formatExactTime, showTimesIn, withShownTimes } from './shown-zone.ts';
 export { deletionStanding, needsComparison, type DeletionStanding } from './deletion-standing.ts';
-export {
-  formatTime,
-  formatExactTime,
-  formatAgo,
-  formatReached,
-  formatAhead,
-  formatLag,
-  formatSpan,
-  isInFuture,
-} from './times.ts';
+export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
 export { shortened, truncated, visible } from './visible.ts';
 export { INVARIANT_IDS, OFF_TEXTS, TRUTHS, type InvariantId, type Invariants, type Truth } from './invariants.ts';
 export {

@@ -2,7 +2,7 @@ import { EtcdOpsError, Warning } from '@etcd-ops/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeFailure } from './failures/describe-failure.ts';
 import { namedZone, parseTime } from './parse/index.ts';
-import { showTimesIn, withShownTimes } from './shown-zone.ts';
+import { formatExactTime, showTimesIn, withShownTimes } from './shown-zone.ts';
 import { formatTime } from './times.ts';
 import { warningTexts } from './warnings-zh.ts';
 
@@ -35,4 +35,11 @@ test('tables, failures and warnings follow the zone of the process, in both lang
     expect(describeFailure(error, language).message).toContain('T01:00:00+05:30');
     expect(warningTexts(new Warning('usersChangedLater', { time: TIME }))[language]).toContain('T01:00:00+05:30');
   }
+});
+
+test('an exact time that was just formatted follows a change of the zone', () => {
+  expect(formatExactTime(1_500)).toBe('1970-01-01 00:00:01.500Z');
+  showTimesIn(namedZone('Asia/Kolkata'));
+  onTestFinished(() => showTimesIn(undefined));
+  expect(formatExactTime(1_500)).toBe('1970-01-01 05:30:01.500+05:30');
 });

@@ -27,3 +27,14 @@ export function withShownTimes(text: string, zone = shownZone): string {
     return formatWall(timeMs + offsetMs).replace(' ', separator) + (offsetMs === 0 ? 'Z' : formatOffset(offsetMs));
   });
 }
+
+/** The last result of `formatExactTime`. A history has many changes with the same time in a row. */
+let lastExact: { timeMs: number; zone: Zone | undefined; text: string } | undefined;
+
+/** Formats the time of a revision with its milliseconds, so that `--time` does not select an earlier revision. */
+export function formatExactTime(timeMs: number): string {
+  if (lastExact?.timeMs !== timeMs || lastExact.zone !== shownZone) {
+    lastExact = { timeMs, zone: shownZone, text: withShownTimes(new Date(timeMs).toISOString().replace('T', ' ')) };
+  }
+  return lastExact.text;
+}

@@ -10,11 +10,6 @@ export function formatTime(iso: string): string {
   return withShownTimes(iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(\.\d+)?Z$/, '$1 $2Z'));
 }
 
-/** Formats the time of a revision with its milliseconds, so that `--time` does not select an earlier revision. */
-export function formatExactTime(timeMs: number): string {
-  return withShownTimes(new Date(timeMs).toISOString().replace('T', ' '));
-}
-
 /**
  * Formats a time by which etcd had certainly reached some revision, as a value for `--time`. It rounds up to the next whole second, because
  * rounding down could select a time before the revision existed.

@@ -1,5 +1,5 @@
 import type { SentWarnings, Warning, WarningFacts, WarningId, Surface } from '@etcd-ops/core';
-import { PLAIN_SURFACE } from '@etcd-ops/core/remedy';
+import { historyCommand, PLAIN_SURFACE } from '@etcd-ops/core/remedy';
 import { plainRangeZh } from './counts.ts';
 import type { Language, LocalizedText } from './language.ts';
 import { withShownTimes } from './shown-zone.ts';
@@ -154,21 +154,13 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   timesEncrypted: ({ key }) => `${key} 中的时间已加密：加上 --identity-file 后，该时间可能对应更晚的 revision。`,
   timeUncertain: ({ first, last, from, to, timeline, isCatchUp }, say) => {
     const cause = isCatchUp ? '它们是在捕获中断或一段空闲之后被一并捕获的。' : '';
-    const history = say.command(
-      'history',
-      '--prefix',
-      '',
-      '--since',
-      from,
-      '--revision',
-      `${last}${timeline === undefined ? '' : `@${timeline}`}`,
-    );
+    const history = historyCommand(say, from, last, timeline);
     const ofTimeline = timeline === undefined ? '' : ` --timeline ${timeline}`;
     return `【该状态可能早于所请求的时间】revision ${first} 至 ${last} 的确切时间未知，只知道在 ${from} 与 ${to} 之间。${cause}所选的是它们全部写入之前的状态。若要选择其中之一，请用 ${history} 查找，再用该 revision 代替时间。--revision ${last}${ofTimeline} 包含全部这些变更。`;
   },
   timeInPause: (facts, say) => {
     const { from, timeline, before, after } = facts;
-    const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
+    const history = historyCommand(say, from, after, timeline);
     return `${whyStateIsUnknownZh(facts)}。所选的是中断之前的状态，即 revision ${before}。要列出中断期间的变更，请执行 ${history}。`;
   },
   timeWithoutDeltas: (facts) =>

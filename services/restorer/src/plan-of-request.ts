@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { describeChosen, forecastRestore, type PlannedRestore } from '@etcd-ops/actions/restore';
+import { describeChosen, forecastRestore, summarizePlan, type PlannedRestore } from '@etcd-ops/actions/restore';
 import { explainByVersions } from '@etcd-ops/actions/versions';
 import { storeOf, type PlanAnswer, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
 import { type RecordedMember, sendWarnings } from '@etcd-ops/core';
@@ -89,20 +89,12 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
     signal,
   });
   const { plan } = forecast;
-  const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
   return {
-    cluster,
-    timeline,
-    revision,
-    full: full.key,
-    cutFull,
-    deltas: deltas.map(({ key }) => key),
-    bytesToFetch,
-    expectedDbBytes,
+    ...summarizePlan(plan),
     ...(isHere && { host: hostname() }),
     ...(task && { initialCluster: task.initialCluster }),
     ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
     ...(taskPlan !== undefined && taskPlan.otherMembers.length > 0 && { otherMembers: taskPlan.otherMembers }),
-    ...sendWarnings([...warnings, ...(taskPlan?.warnings ?? [])]),
+    ...sendWarnings([...plan.warnings, ...(taskPlan?.warnings ?? [])]),
   };
 }

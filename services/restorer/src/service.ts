@@ -301,10 +301,7 @@ function createVerifyLoop(
     context,
     kind: 'verify',
     concurrencyMax: settings.verifyConcurrencyMax,
-    obstacleOf: (task) => priority.obstacleOf(task),
-    measure: ({ cluster }) => estimateByLastFull(context.bus, cluster, settings.scratchDir ?? context.spoolDir),
-    attemptsMax: settings.restoreAttemptsMax,
-    ackWaitMs: settings.taskAckWaitMs,
+    ...backgroundTaskOptions(context, settings, priority),
     async handler(task, taskContext) {
       const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
       using binaries = new DisposableStack();
@@ -331,10 +328,7 @@ function createMergeLoop(
     context,
     kind: 'merge',
     concurrencyMax: settings.mergeConcurrencyMax,
-    obstacleOf: (task) => priority.obstacleOf(task),
-    measure: ({ cluster }) => estimateByLastFull(context.bus, cluster, settings.scratchDir ?? context.spoolDir),
-    attemptsMax: settings.restoreAttemptsMax,
-    ackWaitMs: settings.taskAckWaitMs,
+    ...backgroundTaskOptions(context, settings, priority),
     async handler(task, taskContext) {
       const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
       const packing = await packingOf(work.store, work.spec, { logger: context.logger, signal: taskContext.signal });
@@ -345,6 +339,17 @@ function createMergeLoop(
       );
     },
   });
+}
+
+/** Returns the options that verifications and merges share. Both restore into the scratch directory, and wait for real restores. */
+function backgroundTaskOptions(context: ServiceContext, settings: RestorerSettings, priority: RestorePriority) {
+  return {
+    obstacleOf: priority.obstacleOf.bind(priority),
+    measure: ({ cluster }: { cluster: string }) =>
+      estimateByLastFull(context.bus, cluster, settings.scratchDir ?? context.spoolDir),
+    attemptsMax: settings.restoreAttemptsMax,
+    ackWaitMs: settings.taskAckWaitMs,
+  };
 }
 
 /** Opens the store and loads the keys for a verification or a merge. */

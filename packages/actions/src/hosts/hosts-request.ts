@@ -8,7 +8,7 @@ import type { MemberContext } from '../members/member-context.ts';
 import type { BackupsContext } from '../recover/compare-with-backups.ts';
 import type { ResumeChoice } from '../recover/resume-rules.ts';
 import type { OnRestoreProgress, WantedRestore } from '../restore/restore-request.ts';
-import { warningsShape } from '../restore/restore-result.ts';
+import { warningsAndNotesShape } from '../restore/restore-result.ts';
 import type { Connect } from './reach/connect-host.ts';
 
 /** The options of the `etcd-ops recover` commands that work on the members' hosts over SSH. */
@@ -90,7 +90,7 @@ export const hostsResultSchema = z.object({
     .array(z.string())
     .optional()
     .describe('the first top-level keys of the v2 API, which the new cluster does not have'),
-  ...warningsShape,
+  ...warningsAndNotesShape,
   backups: z.enum(['continue', 'unknown']).optional().describe('continue, or unknown if no running daemon was found'),
 });
 export type HostsResult = z.infer<typeof hostsResultSchema>;

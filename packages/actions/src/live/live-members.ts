@@ -4,6 +4,7 @@ import {
   assessCluster,
   describeAdvice,
   readMembers,
+  summarizeMember,
   type AssessedMember,
   type Assessment,
 } from '@etcd-ops/health/members';
@@ -34,21 +35,6 @@ export function describeMembers(cluster: Assessment, flags: readonly string[] = 
 }
 
 function describeMember(member: AssessedMember): ClusterMember {
-  const { word, status, isLearner, peerUrls, latencyMs, lag = 0, state, sound } = member;
-  return {
-    name: word,
-    answers: status !== undefined,
-    state,
-    isLeader: status?.isLeader === true,
-    isLearner,
-    ...(sound.value === 'no' ? { differs: true } : {}),
-    ...(peerUrls[0] === undefined ? {} : { peerUrl: peerUrls[0] }),
-    ...(latencyMs === undefined ? {} : { latencyMs }),
-    ...(status && {
-      version: status.version,
-      databaseBytes: status.dbBytes,
-      inUseBytes: status.dbInUseBytes,
-      raftLag: lag,
-    }),
-  };
+  const { status, isLearner } = member;
+  return { ...summarizeMember(member), answers: status !== undefined, isLeader: status?.isLeader === true, isLearner };
 }

@@ -1,4 +1,5 @@
 import { EtcdOpsError, whyStateIsUnknown, type Surface, type Warning } from '@etcd-ops/core';
+import { historyCommand } from '@etcd-ops/core/remedy';
 import {
   formatSpan,
   isInFuture,
@@ -75,7 +76,7 @@ function chooseNearest(facts: Warning<'timeWithoutDeltas'>['facts'], say: Surfac
 
 function chooseSide({ timeline, before, after, from }: Warning<'timeInPause'>['facts'], say: Surface): LocalizedText {
   const state = (revision: number): string => `${say.option('revision', revision)} ${say.option('timeline', timeline)}`;
-  const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
+  const history = historyCommand(say, from, after, timeline);
   return {
     en: `Instead of the time, give ${state(before)} for the state before the pause, or ${state(after)} for the state after it. With the time, ${say.option('allow-older')} selects the state before the pause. To choose a revision in between, list the changes with ${history}.`,
     zh: `请用 revision 代替时间：${state(before)} 是中断之前的状态，${state(after)} 是中断之后的状态。保留时间并加上 --allow-older，则选择中断之前的状态。要选择两者之间的 revision，请用 ${history} 列出变更。`,

@@ -1,6 +1,29 @@
 import type { BackupFreshness, RestoreChosen } from '@etcd-ops/bus';
-import type { DatabaseOutcome, SafeBump } from '@etcd-ops/core';
+import type { DatabaseOutcome, RestorePlan, SafeBump } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
+
+/** Returns the fields of a `PlanAnswer` that say which state is restored, and from which objects. */
+export function summarizePlan({
+  cluster,
+  timeline,
+  revision,
+  full,
+  cutFull,
+  deltas,
+  bytesToFetch,
+  expectedDbBytes,
+}: RestorePlan) {
+  return {
+    cluster,
+    timeline,
+    revision,
+    full: full.key,
+    cutFull,
+    deltas: deltas.map(({ key }) => key),
+    bytesToFetch,
+    expectedDbBytes,
+  };
+}
 
 /**
  * Returns the fields of a restore's result that the user did not specify, but that were computed during planning. Examples are the revision

@@ -10,7 +10,7 @@ import {
 import type { AppliedRestore } from './apply-restore.ts';
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
-import type { RestorePlanDocument, RestoreResultDocument, warningsShape } from './restore-result.ts';
+import type { RestorePlanDocument, RestoreResultDocument, warningsAndNotesShape } from './restore-result.ts';
 import type { ForecastRestore } from './forecast-restore.ts';
 
 export function describeRestorePlan(planned: ForecastRestore, members: MemberPlan['members']): RestorePlanDocument {
@@ -84,7 +84,7 @@ export function describeWarnings(all: readonly Warning[]) {
     ...sendWarnings([...warnings, ...notes]),
     warnings: warnings.map(String),
     ...(notes.length > 0 && { notes: notes.map(String) }),
-  } satisfies Pick<RestorePlanDocument, keyof typeof warningsShape>;
+  } satisfies Pick<RestorePlanDocument, keyof typeof warningsAndNotesShape>;
 }
 
 function describeSafeBump({ highestCapturedMs, ...rest }: SafeBump): RestorePlanDocument['safeBump'] {

@@ -5,7 +5,7 @@ export { applyClusterRestore, applyRestoreToFile, type AppliedRestore } from './
 export { type BackupOrigin, describeOrigin } from './backup-origin.ts';
 export { checkRestore } from './check-restore.ts';
 export { chooseMembers } from './choose-members.ts';
-export { describeChosen } from './chosen.ts';
+export { describeChosen, summarizePlan } from './chosen.ts';
 export { describeRestore, describeRestorePlan, describeWarnings } from './describe-restore.ts';
 export { nearestExisting } from './disk-warnings.ts';
 export { forecastRestore, type ForecastRestore } from './forecast-restore.ts';

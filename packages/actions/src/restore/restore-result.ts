@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { backupFreshnessSchema, databaseOutcomeSchema } from '@etcd-ops/bus';
+import { backupFreshnessSchema, databaseOutcomeSchema, warningsShape } from '@etcd-ops/bus';
 
 /** The cluster from which the backup was taken. */
 const origin = z.object({
@@ -44,13 +44,10 @@ const safeBump = z.object({
   explanation: z.string(),
 });
 
-export const warningsShape = {
-  warnings: z.array(z.string()),
+export const warningsAndNotesShape = {
+  warnings: warningsShape.warnings,
   notes: z.array(z.string()).optional().describe('advice for some clients, and checks that were skipped'),
-  warningFacts: z
-    .array(z.object({ id: z.string(), facts: z.record(z.string(), z.unknown()) }))
-    .optional()
-    .describe('each warning and then each note, as structured data'),
+  warningFacts: warningsShape.warningFacts.describe('each warning and then each note, as structured data'),
 };
 
 const stateShape = {
@@ -74,7 +71,7 @@ const stateShape = {
     .array(z.object({ name: z.string(), command: z.string() }))
     .optional()
     .describe('the commands that restore the remaining members on their hosts'),
-  ...warningsShape,
+  ...warningsAndNotesShape,
 };
 
 /** The JSON output of `restore --plan`. `full` and `deltas` are the object keys of the snapshot and of the changes applied to it. */

@@ -9,6 +9,7 @@ import {
   isEtcdOpsError,
   listWalSegments,
 } from '@etcd-ops/core';
+import { databaseInUse } from './database-in-use.ts';
 import { inspectChanges, isSetAside } from './inspect-changes.ts';
 import { hex, type InspectContext, type Inspection } from './inspection.ts';
 import { snapFacts, snapWarnings, storeFacts, storeWarnings, walFacts, walWarnings } from './store-facts.ts';
@@ -84,16 +85,9 @@ function requireStoppedDataDir(state: InspectedMember['state'], dataDir: string)
     });
   }
   if (state.kind === 'running') {
-    const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
-    throw new EtcdOpsError('DATA_DIR_IN_USE', {
-      message: {
-        en: `${who} has ${state.path} open, so the file cannot be read consistently`,
-        zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
-      },
-      remedy: {
-        en: 'Stop that etcd first, or inspect a snapshot of it (`etcdctl snapshot save`).',
-        zh: '请先停止该 etcd，或检查它的快照（`etcdctl snapshot save`）。',
-      },
+    throw databaseInUse(state, {
+      en: 'Stop that etcd first, or inspect a snapshot of it (`etcdctl snapshot save`).',
+      zh: '请先停止该 etcd，或检查它的快照（`etcdctl snapshot save`）。',
     });
   }
   if (state.kind === 'foreign') {

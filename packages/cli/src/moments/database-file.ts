@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import { EtcdOpsError, inspectDataDir, plainDatabase, recogniseFile, type PlainDatabase } from '@etcd-ops/core';
+import { databaseInUse } from '../inspect/database-in-use.ts';
 import type { FileSourceOptions } from '../options/keys-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
@@ -53,16 +54,9 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
 async function openDataDir(dataDir: string, tempDir: string | undefined, { signal }: Context): Promise<DatabaseFile> {
   const state = await inspectDataDir({ dataDir, checkPages: false, signal });
   if (state.kind === 'running') {
-    const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
-    throw new EtcdOpsError('DATA_DIR_IN_USE', {
-      message: {
-        en: `${who} has ${state.path} open, so the file cannot be read consistently`,
-        zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
-      },
-      remedy: {
-        en: 'Take a snapshot with `etcdctl snapshot save` and read it with --from-file, or read the backups instead.',
-        zh: '请用 --from-file 读取它的快照（`etcdctl snapshot save`），或读取它的备份。',
-      },
+    throw databaseInUse(state, {
+      en: 'Take a snapshot with `etcdctl snapshot save` and read it with --from-file, or read the backups instead.',
+      zh: '请用 --from-file 读取它的快照（`etcdctl snapshot save`），或读取它的备份。',
     });
   }
   if (state.kind === 'missing' || state.kind === 'foreign') {

@@ -93,17 +93,9 @@ class LastValues {
   }
 }
 
-/** The time of the previous line. Many lines in a row have the same time, and converting it to the time zone is slow. */
-let lastTime = { ms: NaN, text: '' };
-
-function timeText(ms: number): string {
-  if (ms !== lastTime.ms) lastTime = { ms, text: formatExactTime(ms) };
-  return lastTime.text;
-}
-
 /** Formats one line of the history. A time with `<` means that the revision was written at or before that time. */
 function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: HistoryEntry): string {
-  const time = reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${timeText(reachedMs)}`;
+  const time = reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${formatExactTime(reachedMs)}`;
   const size = put === undefined ? '' : formatBytes(storedBytes);
   const lease = put === undefined || put.lease === 0n ? '' : hex(put.lease);
   const change = put === undefined ? 'delete' : put.version === 1 ? 'create' : 'put';

@@ -1,3 +1,4 @@
+import { historyCommand } from './remedy/history-command.ts';
 import { PLAIN_SURFACE, type Surface } from './remedy/remedy.ts';
 
 /** A group of objects that failed verification for the same reason. It names one object, and counts the others. */
@@ -248,21 +249,13 @@ const TEXTS = {
     const cause = isCatchUp
       ? ' They were captured together after a pause of the capture, or after a quiet period.'
       : '';
-    const history = say.command(
-      'history',
-      '--prefix',
-      '',
-      '--since',
-      from,
-      '--revision',
-      `${last}${timeline === undefined ? '' : `@${timeline}`}`,
-    );
+    const history = historyCommand(say, from, last, timeline);
     const ofTimeline = timeline === undefined ? '' : ` with ${say.option('timeline', timeline)}`;
     return `THE STATE MAY BE OLDER THAN REQUESTED: the exact times of revisions ${first} to ${last} are unknown, but lie between ${from} and ${to}.${cause} The state before all of those revisions was selected. To choose one of them, find it with ${history}, and give that revision instead of the time. ${say.option('revision', last)}${ofTimeline} includes them all.`;
   },
   timeInPause: (facts: PauseFacts, say: Surface) => {
     const { from, timeline, before, after } = facts;
-    const history = say.command('history', '--prefix', '', '--since', from, '--revision', `${after}@${timeline}`);
+    const history = historyCommand(say, from, after, timeline);
     return `${whyStateIsUnknown(facts)}. Revision ${before}, the state before the pause, was selected. To list the changes of the pause, run ${history}.`;
   },
   timeWithoutDeltas: (facts: WithoutDeltasFacts) =>

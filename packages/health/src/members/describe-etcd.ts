@@ -1,5 +1,5 @@
 import type { EtcdFacts } from '@etcd-ops/bus';
-import type { Assessment } from './assessment.ts';
+import type { AssessedMember, Assessment } from './assessment.ts';
 import { lowestQuota } from '../health-result.ts';
 import { memberName } from './member-facts.ts';
 
@@ -21,47 +21,59 @@ export function describeEtcd(cluster: Assessment): EtcdFacts {
   );
   return {
     at: new Date(facts.atMs).toISOString(),
-    members: reported.map(
-      ({
-        word,
-        peerUrls: [peerUrl],
-        clientUrls: [clientUrl],
-        isLearner,
-        status,
-        lag = 0,
-        latencyMs,
-        state,
-        sound,
-        isHanging,
-        otherClusterId,
-        replaces,
-        actualPeerUrls,
-      }) => ({
-        name: word,
-        state,
-        ...(peerUrl === undefined ? {} : { peerUrl }),
-        ...(clientUrl === undefined ? {} : { clientUrl }),
-        ...(isLearner ? { learner: true } : {}),
-        ...(sound.value === 'no' ? { differs: true } : {}),
-        ...(isHanging === true ? { hangs: true } : {}),
-        ...(otherClusterId === undefined ? {} : { foreign: true }),
-        ...(replaces === undefined ? {} : { replacement: true }),
-        ...(actualPeerUrls && { actualPeerUrls }),
-        ...(status?.isLeader === true ? { leader: true } : {}),
-        ...(latencyMs === undefined ? {} : { latencyMs }),
-        ...(status && {
-          version: status.version,
-          databaseBytes: status.dbBytes,
-          inUseBytes: status.dbInUseBytes,
-          raftLag: lag,
-        }),
-      }),
-    ),
+    members: reported.map(describeMember),
     alarms,
     ...lowestQuota(cluster),
     ...(facts.sides && { sides: facts.sides.map((side) => side.members.map(memberName)) }),
     ...(removed.length === 0 ? {} : { removed: removed.map(memberName) }),
     ...(facts.elsewhere && { elsewhere: facts.elsewhere.map(memberName) }),
     verdict: { quorum: quorum.value, equal: equal.value, room: room.value, voters: cluster.votes.voters },
+  };
+}
+
+function describeMember(member: AssessedMember): EtcdFacts['members'][number] {
+  const {
+    clientUrls: [clientUrl],
+    isLearner,
+    status,
+    isHanging,
+    otherClusterId,
+    replaces,
+    actualPeerUrls,
+  } = member;
+  return {
+    ...summarizeMember(member),
+    ...(clientUrl === undefined ? {} : { clientUrl }),
+    ...(isLearner ? { learner: true } : {}),
+    ...(isHanging === true ? { hangs: true } : {}),
+    ...(otherClusterId === undefined ? {} : { foreign: true }),
+    ...(replaces === undefined ? {} : { replacement: true }),
+    ...(actualPeerUrls && { actualPeerUrls }),
+    ...(status?.isLeader === true ? { leader: true } : {}),
+  };
+}
+
+/** Returns the fields of a member that the watcher's message and the console's members page have in common. */
+export function summarizeMember({
+  word,
+  state,
+  peerUrls: [peerUrl],
+  sound,
+  latencyMs,
+  status,
+  lag = 0,
+}: AssessedMember) {
+  return {
+    name: word,
+    state,
+    ...(peerUrl === undefined ? {} : { peerUrl }),
+    ...(sound.value === 'no' ? { differs: true as const } : {}),
+    ...(latencyMs === undefined ? {} : { latencyMs }),
+    ...(status && {
+      version: status.version,
+      databaseBytes: status.dbBytes,
+      inUseBytes: status.dbInUseBytes,
+      raftLag: lag,
+    }),
   };
 }

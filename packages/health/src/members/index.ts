@@ -15,7 +15,7 @@ export {
   MEMBER_PROBLEMS,
 } from './assessment.ts';
 export { soundEndpoints, chooseBackupMembers } from './backup-members.ts';
-export { describeEtcd } from './describe-etcd.ts';
+export { describeEtcd, summarizeMember } from './describe-etcd.ts';
 export { findMajorityElsewhere, partitionedError } from './entry-points.ts';
 export { type EtcdHealth, askMembers, describeMembers } from './etcd-health.ts';
 export { databaseBytes, isAlmostFull, outageStart, withProblemTimes } from './judge-members.ts';

@@ -1,4 +1,5 @@
 /** Estimates how much memory a key takes from the time that it is read until the report is printed. */
+import { countValues } from '@etcd-ops/core';
 import { plainValue, type DecodedKey } from './decode-key.ts';
 import { withinMemory, type PlanShare } from './plan-memory.ts';
 import { livePages, type ReadableStore } from './target-store.ts';
@@ -28,7 +29,7 @@ export function memoryOfSaved(name: string, one: DecodedKey): number {
   const bytes = memoryOfUnread(name, { valueBytes: one.value.length, isObject: false });
   if (one.stored === undefined) return bytes;
   // An object is also held as the decrypted and uncompressed bytes that are written back.
-  const decoded = 'object' in one.stored ? memoryOfJson(one.stored.object) : 0;
+  const decoded = 'object' in one.stored ? countValues(one.stored.object, memoryOfNode) : 0;
   return bytes + OBJECT_BYTES + plainValue(one).length * (one.decrypted === undefined ? 1 : 2) + decoded;
 }
 
@@ -45,14 +46,8 @@ export function memoryOfLive(name: string, { value }: { value: Uint8Array }): nu
   return LIVE_KEY_BYTES + 2 * name.length + Math.ceil(value.length * VALUE_FACTOR);
 }
 
-function memoryOfJson(value: unknown): number {
-  let bytes = 0;
-  for (const open = [value]; open.length > 0;) {
-    const next = open.pop();
-    bytes += NODE_BYTES + (typeof next === 'string' ? next.length : 0);
-    if (typeof next === 'object' && next !== null) for (const inner of Object.values(next)) open.push(inner);
-  }
-  return bytes;
+function memoryOfNode(value: unknown): number {
+  return NODE_BYTES + (typeof value === 'string' ? value.length : 0);
 }
 
 /** Returns a store whose `read` reserves memory, because the current values can be much larger than those in the backups. */

@@ -61,4 +61,3 @@ export {
   valueQuerySchema,
   valueSchema,
 } from './values.ts';
-export { warningsShape } from './warnings-shape.ts';

@@ -1,6 +1,6 @@
+import { warningsShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
-import { warningsShape } from './warnings-shape.ts';
 
 /** Selects a point in time by revision, time or pin, or as the last revision before a deletion. */
 export const findMomentQuerySchema = z.object({

@@ -1,6 +1,6 @@
+import { warningsShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { revisionSchema } from './common.ts';
-import { warningsShape } from './warnings-shape.ts';
 
 /** Options for downloading a past state from the console as an etcd snapshot file. `watched` turns on the revision bump. */
 export const snapshotQuerySchema = z.object({

@@ -3,3 +3,4 @@
 export { PLAIN_SURFACE } from './remedy.ts';
 export { shellCommand, shellLine, shellSequence, shellWord, visibleShellWord } from './shell-command.ts';
 export { formatBytes } from './format-bytes.ts';
+export { historyCommand } from './history-command.ts';

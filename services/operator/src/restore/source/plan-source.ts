@@ -4,6 +4,7 @@ import {
   describeChosen,
   forecastRestore,
   planClusterRestore,
+  summarizePlan,
   type PlannedRestore,
   type WantedRestore,
 } from '@etcd-ops/actions/restore';
@@ -115,19 +116,11 @@ export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | unde
 async function describePlan(run: TaskRun, planned: PlannedRestore): Promise<PlanAnswer> {
   const { signal } = run.operator;
   const forecast = await forecastRestore(planned, { signal });
-  const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, latestObservedMs } =
-    forecast.plan;
-  const sentWarnings = sendWarnings(forecast.plan.warnings);
+  const { plan } = forecast;
+  const sentWarnings = sendWarnings(plan.warnings);
   return {
-    cluster,
-    timeline,
-    revision,
-    full: full.key,
-    cutFull,
-    deltas: deltas.map(({ key }) => key),
-    bytesToFetch,
-    expectedDbBytes,
-    ...describeChosen({ ...forecast, latestObservedMs }),
+    ...summarizePlan(plan),
+    ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
     ...sentWarnings,
     warnings: sentWarningsOn(run.surface, sentWarnings),
   };
