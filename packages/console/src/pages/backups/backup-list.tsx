@@ -1,11 +1,12 @@
 import type { Timeline } from '@etcd-ops/http-api';
 import { formatBytes, PROOF_WORDS } from '@etcd-ops/texts';
-import { useState, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
 import { hrefOf } from '../base/route.ts';
 import { exactTime, typedTime } from '../base/times.ts';
 import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon } from '../parts/icon.tsx';
+import { useShowAll } from '../parts/show-all.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 
@@ -21,7 +22,7 @@ interface ListProps {
 export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   const texts = useBackupTexts();
   const pinLabel = usePinLabel(cluster, timeline);
-  const [showsAll, setShowsAll] = useState(false);
+  const { showsAll, button: showAllButton } = useShowAll();
   const { fulls } = timeline;
   if (fulls.length === 0) return undefined;
   const shown = fulls.toReversed().slice(0, showsAll ? undefined : FIRST_ROWS);
@@ -42,11 +43,7 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
           ))}
         </tbody>
       </table>
-      {shown.length < fulls.length && (
-        <button type="button" className="button" onClick={() => setShowsAll(true)}>
-          {texts.older(fulls.length - shown.length)}
-        </button>
-      )}
+      {shown.length < fulls.length && showAllButton(texts.older(fulls.length - shown.length))}
       {/* The legend explains only the verdicts that occur in the table. */}
       {Object.entries(texts.verdicts).map(
         ([verdict, meaning]) =>

@@ -4,11 +4,10 @@ import { useState, type ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { ClusterRoute } from '../base/route.ts';
 import { shortTime } from '../base/times.ts';
-import { readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
-import { ShowAll } from '../parts/show-all.tsx';
+import { KeyExamples } from '../parts/show-all.tsx';
 import { TimeText } from '../parts/time-text.tsx';
 import { useDeletedTexts } from './deleted-texts.ts';
 import { StandingReason } from './standing-reason.tsx';
@@ -206,12 +205,7 @@ function DeletedKeys({ cluster, timeline, deletion }: Pick<RowProps, 'cluster' |
   const shown = data?.deletions.toReversed().flatMap((part) => part.examples) ?? examples;
   return (
     <>
-      <ul>
-        {shown.map((key, index) => (
-          <li key={index}>{readableKey(key)}</li>
-        ))}
-      </ul>
-      <ShowAll more={keys - shown.length} onShow={() => setShowsAll(true)} />
+      <KeyExamples keys={shown} count={keys} onShowAll={() => setShowsAll(true)} />
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {showsAll && data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
     </>

@@ -1,6 +1,7 @@
 import { memo, useContext, useMemo, useState, type ReactNode } from 'react';
 import { useTexts } from '../base/preferences.ts';
 import { Icon } from '../parts/icon.tsx';
+import { useShowAll } from '../parts/show-all.tsx';
 import { ComparedWith, useLaterName } from './compared-with.ts';
 import {
   differInLastBreak,
@@ -38,7 +39,7 @@ export function DiffView({
   const laterName = useLaterName();
   const folds = useMemo(() => foldedDiff(before, after, form), [before, after, form]);
   const [openedFolds, setOpenedFolds] = useState<readonly number[]>([]);
-  const [showsAll, setShowsAll] = useState(false);
+  const { showsAll, button: showAllButton } = useShowAll();
   const { shown, omitted } = firstRows(folds, showsAll ? Infinity : INITIAL_ROWS_MAX);
   const rowCount = folds.reduce((sum, { rows }) => sum + rows.length, 0);
   return (
@@ -88,11 +89,7 @@ export function DiffView({
           ))}
         </table>
       </div>
-      {omitted > 0 && (
-        <button type="button" className="button" onClick={() => setShowsAll(true)}>
-          {texts.showRestOfDiff(omitted)}
-        </button>
-      )}
+      {omitted > 0 && showAllButton(texts.showRestOfDiff(omitted))}
     </>
   );
 }

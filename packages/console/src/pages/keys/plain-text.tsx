@@ -1,5 +1,6 @@
 import { useState, type ReactNode } from 'react';
 import { useTexts } from '../base/preferences.ts';
+import { useShowAll } from '../parts/show-all.tsx';
 import { managedFieldsIn, tokensOf } from './syntax.ts';
 import type { Form } from './value-forms.ts';
 
@@ -8,12 +9,12 @@ const INITIAL_LINES_MAX = 2_000;
 /** Shows a text with line numbers, and with syntax highlighting for JSON and YAML. A very long text is truncated at first. */
 export function PlainText({ text, form }: { text: string; form?: Form }): ReactNode {
   const texts = useTexts();
-  const [showsAllLines, setShowsAllLines] = useState(false);
+  const { showsAll, button: showAllButton } = useShowAll();
   const [isUnfolded, setUnfolded] = useState(false);
   const lines = text.replace(/\n$/, '').split('\n');
   // The lines of `managedFields`, from `from` up to `to`, are folded, and do not count towards the limit. The default range is empty.
   const { from = 0, to = 0 } = (isUnfolded ? undefined : managedFieldsIn(lines, form)) ?? {};
-  const shown = showsAllLines ? lines : lines.slice(0, INITIAL_LINES_MAX + to - from);
+  const shown = showsAll ? lines : lines.slice(0, INITIAL_LINES_MAX + to - from);
   return (
     <>
       {shown.length < lines.length && (
@@ -41,11 +42,7 @@ export function PlainText({ text, form }: { text: string; form?: Form }): ReactN
           );
         })}
       </pre>
-      {shown.length < lines.length && (
-        <button type="button" className="button" onClick={() => setShowsAllLines(true)}>
-          {texts.showAllLines(lines.length)}
-        </button>
-      )}
+      {shown.length < lines.length && showAllButton(texts.showAllLines(lines.length))}
     </>
   );
 }

@@ -20,6 +20,7 @@ import { HiddenSecret } from './hidden-secret.tsx';
 import { lastNameOf, readable, readableKey } from './readable.ts';
 import { ValueDiff, ValueText } from './shown-value.tsx';
 import { factsOf, formsOf, plainTextIn, type Form } from './value-forms.ts';
+import { ValueSection } from './value-section.tsx';
 
 interface ValueProps {
   route: ClusterRoute;
@@ -51,11 +52,7 @@ export function ValuePane({ route, at, since, browsing, name, reveals, onReveal 
   const lastName = lastNameOf(name);
   const hiddenSecret = data?.isHidden === true ? (data.value ?? data.since) : undefined;
   return (
-    <section className="value-pane" aria-labelledby="value-title value-path">
-      <a className="back-link" href={hrefOf({ ...route, key: undefined })}>
-        <Icon sign="left" />
-        {texts.backToKeys}
-      </a>
+    <ValueSection route={route}>
       <header>
         <div>
           <h1 id="value-title">{kind === undefined ? lastName : `${kind} ${lastName}`}</h1>
@@ -73,7 +70,7 @@ export function ValuePane({ route, at, since, browsing, name, reveals, onReveal 
       {data !== undefined && hiddenSecret === undefined && (
         <Content data={data} isPast={since !== undefined} route={route} at={at} />
       )}
-    </section>
+    </ValueSection>
   );
 }
 

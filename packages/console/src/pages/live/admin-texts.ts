@@ -30,7 +30,6 @@ const EN = {
     `This page keeps the newest ${count(kept, 'row')}, and has removed ${count(value, 'older row')}. To keep all changes, run \`etcdctl watch\`.`,
   newestRows: (shown: number, all: number) =>
     `The newest ${shown.toLocaleString('en')} of ${count(all, 'row')} are shown.`,
-  showAll: 'Show all',
   emptyValue: 'Empty value',
   notText: 'Binary value',
   showWhole: (bytes: string) => `Show all ${bytes}`,
@@ -100,7 +99,6 @@ const EN = {
   upTo: (end: string) => (end === '' ? 'to the end' : `up to ${end}`),
   choose: 'Choose',
   confirmName: (name: string) => `Type ${name} to confirm`,
-  cancel: 'Cancel',
 };
 
 export type AdminTexts = typeof EN;
@@ -131,7 +129,6 @@ const ZH: AdminTexts = {
   dropped: (value, kept) =>
     `本页只保留最新的 ${formatNumber(kept)} 行，已移除更早的 ${formatNumber(value)} 行。如需保留全部变更，请运行 \`etcdctl watch\`。`,
   newestRows: (shown, all) => `共 ${formatNumber(all)} 行，当前显示最新的 ${formatNumber(shown)} 行。`,
-  showAll: '全部显示',
   emptyValue: '空 value',
   notText: '二进制 value',
   showWhole: (bytes) => `显示全部 ${bytes}`,
@@ -195,7 +192,6 @@ const ZH: AdminTexts = {
   upTo: (end) => (end === '' ? '直至末尾' : `至 ${end}`),
   choose: '请选择',
   confirmName: (name) => `输入 ${name} 以确认`,
-  cancel: '取消',
 };
 
 export const useAdminTexts = textsHook({ en: EN, zh: ZH });

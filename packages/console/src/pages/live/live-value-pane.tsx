@@ -3,7 +3,7 @@ import { shellCommand } from '@etcd-ops/texts';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { hrefOf, type ClusterRoute } from '../base/route.ts';
+import { type ClusterRoute } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { usePresent, type Present } from '../base/use-present.ts';
 import { NowHead, ThenHead } from '../keys/diff-view.tsx';
@@ -11,10 +11,10 @@ import { HiddenSecret } from '../keys/hidden-secret.tsx';
 import { lastNameOf, readableKey } from '../keys/readable.ts';
 import { ValueDiff, ValueText } from '../keys/shown-value.tsx';
 import { factsOf, formsOf, plainTextIn } from '../keys/value-forms.ts';
+import { ValueSection } from '../keys/value-section.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ErrorBoundary } from '../parts/error-boundary.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
-import { Icon } from '../parts/icon.tsx';
 import { Segments } from '../parts/segments.tsx';
 import type { NewKey } from './create-pane.tsx';
 import { EditPane } from './edit-pane.tsx';
@@ -40,7 +40,6 @@ interface ValueProps {
 
 /** Shows the current value of a key and its history. The value is polled from the running cluster. */
 export function LiveValuePanes({ route, name, canWrite, backedUpTo, writes, onCopy }: ValueProps): ReactNode {
-  const texts = useTexts();
   const liveTexts = useLiveTexts();
   const [reveals, setReveals] = useState(false);
   // Set while the editor is open. `begin` is an older version to start from, or undefined for the current value.
@@ -57,11 +56,7 @@ export function LiveValuePanes({ route, name, canWrite, backedUpTo, writes, onCo
   };
   return (
     <>
-      <section className="value-pane" aria-labelledby="value-title value-path">
-        <a className="back-link" href={hrefOf({ ...route, key: undefined })}>
-          <Icon sign="left" />
-          {texts.backToKeys}
-        </a>
+      <ValueSection route={route}>
         <ValueHead
           name={name}
           data={data}
@@ -90,7 +85,7 @@ export function LiveValuePanes({ route, name, canWrite, backedUpTo, writes, onCo
           />
         )}
         {older.error !== null && <Failure error={older.error} onRetry={() => void older.refetch()} />}
-      </section>
+      </ValueSection>
       <ErrorBoundary>
         <LiveHistoryPane
           route={route}

@@ -6,6 +6,7 @@ import { TableHead } from '../parts/table-head.tsx';
 import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
 import { useAdminTexts, type AdminTexts } from './admin-texts.ts';
+import { RemovableTag, RemoveCell } from './remove-buttons.tsx';
 
 type Role = LiveUsers['roles'][number];
 
@@ -49,33 +50,22 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
       <td>
         {role.permissions.map((permission) => {
           const { access, key, kind, end } = permission;
-          const description = describePermission(permission, texts);
           return (
-            <span key={`${access}/${kind}/${key}/${end}`} className="tag">
-              {description}
-              <button
-                type="button"
-                disabled={isDisabled}
-                aria-label={texts.takeNamed(description, readableName(role.name))}
-                onClick={() => act({ action: 'forbid', role: role.name, key, kind, end })}
-              >
-                ×
-              </button>
-            </span>
+            <RemovableTag
+              key={`${access}/${kind}/${key}/${end}`}
+              text={describePermission(permission, texts)}
+              name={role.name}
+              isDisabled={isDisabled}
+              onRemove={() => act({ action: 'forbid', role: role.name, key, kind, end })}
+            />
           );
         })}
       </td>
-      <td className="row-actions">
-        <button
-          type="button"
-          className="button"
-          disabled={isDisabled}
-          aria-label={texts.removeNamed(readableName(role.name))}
-          onClick={() => act({ action: 'delete-role', role: role.name })}
-        >
-          {texts.remove}…
-        </button>
-      </td>
+      <RemoveCell
+        name={role.name}
+        isDisabled={isDisabled}
+        onRemove={() => act({ action: 'delete-role', role: role.name })}
+      />
     </tr>
   );
 }

@@ -1,41 +1,59 @@
-import { useState, type ReactNode } from 'react';
+import { useId, useState, type ReactNode } from 'react';
 import { Form } from '../parts/form.tsx';
 import { Field } from './field.tsx';
-import { useAdminTexts } from './admin-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { useModal } from './use-modal.ts';
 
-/** A dialog in which the user types a word to confirm a permanent deletion or a far-reaching grant. */
+export interface DialogControls {
+  close: () => void;
+  /** Empties the field, so that the user must confirm again. */
+  askAgain: () => void;
+}
+
+interface Confirmation {
+  label: string;
+  /** The word or number that the user must type. */
+  wanted: string;
+  /** The text of the button. */
+  action: string;
+  isBusy?: boolean;
+  onConfirm: (controls: DialogControls) => void;
+}
+
+/** A dialog in which the user types a word or a number to confirm a permanent deletion or a far-reaching grant. */
 export function TypedDialog(props: {
   title: string;
+  className?: string;
   children: ReactNode;
-  label: string;
-  wanted: string;
-  action: string;
-  onConfirm: () => void;
+  /** Without it, the dialog can only be closed, for example while it loads what it would delete. */
+  confirmation: Confirmation | undefined;
+  /** The text of the button that closes the dialog. The default is "Cancel". */
+  closeLabel?: string | undefined;
   onEnd: () => void;
 }): ReactNode {
-  const texts = useAdminTexts();
+  const { confirmation } = props;
+  const texts = useLiveTexts();
+  const titleId = useId();
   const { dialog, close } = useModal(props.onEnd);
   const [typed, setTyped] = useState('');
-  const isConfirmed = typed.trim() === props.wanted;
+  const canSubmit = typed.trim() === confirmation?.wanted && confirmation.isBusy !== true;
+  const submit = (): void => {
+    if (canSubmit) confirmation.onConfirm({ close, askAgain: () => setTyped('') });
+  };
   return (
-    <dialog {...dialog} aria-labelledby="typed-title">
-      <h2 id="typed-title">{props.title}</h2>
-      <Form
-        onSubmit={() => {
-          if (!isConfirmed) return;
-          props.onConfirm();
-          close();
-        }}
-      >
+    <dialog {...dialog} className={props.className} aria-labelledby={titleId}>
+      <h2 id={titleId}>{props.title}</h2>
+      <Form onSubmit={submit}>
         {props.children}
-        <Field label={props.label} value={typed} onChange={setTyped} />
+        {confirmation !== undefined && <Field label={confirmation.label} value={typed} focuses onChange={setTyped} />}
         <div className="edit-actions">
-          <button type="submit" className="button danger" disabled={!isConfirmed}>
-            {props.action}
-          </button>
+          {confirmation !== undefined && (
+            <button type="submit" className="button danger" disabled={!canSubmit}>
+              {confirmation.action}
+            </button>
+          )}
           <button type="button" className="button" onClick={close}>
-            {texts.cancel}
+            {props.closeLabel ?? texts.cancel}
           </button>
         </div>
       </Form>

@@ -13,6 +13,7 @@ import { TableHead } from '../parts/table-head.tsx';
 import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
 import { NoWrites } from './no-writes.tsx';
+import { RemovableTag, RemoveCell } from './remove-buttons.tsx';
 import { RoleTable } from './role-table.tsx';
 import { useAdminTexts } from './admin-texts.ts';
 import { TypedDialog } from './typed-dialog.tsx';
@@ -78,7 +79,8 @@ function scrollIntoView(element: HTMLElement | null): void {
 
 function Confirmation({
   action,
-  ...props
+  onConfirm,
+  onEnd,
 }: {
   action: ConfirmedAction;
   onConfirm: () => void;
@@ -91,11 +93,17 @@ function Confirmation({
   const isGrant = action.action === 'permit';
   return (
     <TypedDialog
-      {...props}
       title={(isGrant ? texts.grantAllTitle : texts.removeNamed)(readableName(name))}
-      label={texts.confirmName(wanted)}
-      wanted={wanted}
-      action={isGrant ? texts.permit : texts.remove}
+      confirmation={{
+        label: texts.confirmName(wanted),
+        wanted,
+        action: isGrant ? texts.permit : texts.remove,
+        onConfirm({ close }) {
+          onConfirm();
+          close();
+        },
+      }}
+      onEnd={onEnd}
     >
       {isGrant && <p>{texts.grantAllWhy(texts.accessOf[action.access])}</p>}
     </TypedDialog>
@@ -133,40 +141,29 @@ function UserTable({ data, isDisabled, act }: ActProps & { data: LiveUsers }): R
 
 function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: readonly string[] }): ReactNode {
   const { user, roles, isDisabled, act } = props;
-  const texts = useAdminTexts();
   const grantableRoles = roles.filter((role) => !user.roles.includes(role));
   return (
     <tr>
       <th scope="row">{readableName(user.name)}</th>
       <td>
         {user.roles.map((role) => (
-          <span key={role} className="tag">
-            {readableName(role)}
-            <button
-              type="button"
-              disabled={isDisabled}
-              aria-label={texts.takeNamed(readableName(role), readableName(user.name))}
-              onClick={() => act({ action: 'take-role', user: user.name, role })}
-            >
-              ×
-            </button>
-          </span>
+          <RemovableTag
+            key={role}
+            text={readableName(role)}
+            name={user.name}
+            isDisabled={isDisabled}
+            onRemove={() => act({ action: 'take-role', user: user.name, role })}
+          />
         ))}
         {grantableRoles.length > 0 && (
           <GiveRole isDisabled={isDisabled} act={act} user={user.name} roles={grantableRoles} />
         )}
       </td>
-      <td className="row-actions">
-        <button
-          type="button"
-          className="button"
-          disabled={isDisabled}
-          aria-label={texts.removeNamed(readableName(user.name))}
-          onClick={() => act({ action: 'delete-user', user: user.name })}
-        >
-          {texts.remove}…
-        </button>
-      </td>
+      <RemoveCell
+        name={user.name}
+        isDisabled={isDisabled}
+        onRemove={() => act({ action: 'delete-user', user: user.name })}
+      />
     </tr>
   );
 }

@@ -11,6 +11,7 @@ import { ValueText } from '../keys/shown-value.tsx';
 import { factsOf, formsOf, plainTextIn } from '../keys/value-forms.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
+import { useShowAll } from '../parts/show-all.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useAdminTexts } from './admin-texts.ts';
 import { Warning } from './edit-pane.tsx';
@@ -24,7 +25,8 @@ const INITIAL_ROWS_MAX = 1_000;
 /** Lists the entries of a watch, newest first. */
 export function WatchTable({ cluster, entries }: { cluster: string; entries: readonly LogEntry[] }): ReactNode {
   const texts = useAdminTexts();
-  const [showsAll, setShowsAll] = useState(false);
+  const common = useTexts();
+  const { showsAll, button: showAllButton } = useShowAll();
   const [opened, setOpened] = useState<Change>();
   const rows = showsAll ? entries : entries.slice(0, INITIAL_ROWS_MAX);
   return (
@@ -32,9 +34,7 @@ export function WatchTable({ cluster, entries }: { cluster: string; entries: rea
       {rows.length < entries.length && (
         <p className="edit-actions watch-more">
           {texts.newestRows(rows.length, entries.length)}
-          <button type="button" className="button" onClick={() => setShowsAll(true)}>
-            {texts.showAll}
-          </button>
+          {showAllButton(common.showAll)}
         </p>
       )}
       <div className="table-scroll" role="region" aria-label={texts.watchTitle} tabIndex={0}>

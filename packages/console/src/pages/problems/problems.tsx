@@ -12,6 +12,7 @@ import { Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazily } from '../parts/lazily.tsx';
 import { Prose } from '../parts/prose.tsx';
+import { useShowAll } from '../parts/show-all.tsx';
 import type { SharedProblem } from './causes.ts';
 import { shownMessage } from './shown-message.ts';
 import { splitHeadline } from './split-headline.ts';
@@ -95,7 +96,7 @@ export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey
 
 function AffectedClusters({ problem: { clusters } }: { problem: SharedProblem }): ReactNode {
   const texts = TEXTS[usePreferences().language];
-  const [showsAll, setShowsAll] = useState(false);
+  const { showsAll, button: showAllButton } = useShowAll();
   return (
     <p className="affected">
       {clusters
@@ -106,11 +107,7 @@ function AffectedClusters({ problem: { clusters } }: { problem: SharedProblem })
             {cluster}
           </a>
         ))}
-      {!showsAll && clusters.length > NAMES_MAX && (
-        <button type="button" className="button" onClick={() => setShowsAll(true)}>
-          {texts.more(grouped(clusters.length - NAMES_MAX))}
-        </button>
-      )}
+      {clusters.length > NAMES_MAX && showAllButton(texts.more(grouped(clusters.length - NAMES_MAX)))}
     </p>
   );
 }

@@ -4,7 +4,20 @@ import { useTimeline } from '../base/queries.ts';
 import { adjust, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { OlderState } from '../parts/older-state.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
+import { RepairFirst } from './after-restore.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
+
+/** The top of the restore wizard, above its questions. */
+export function RestoreHeading({ cluster }: { cluster: string }): ReactNode {
+  const texts = useRestoreTexts();
+  return (
+    <>
+      <h1>{texts.title(cluster)}</h1>
+      <RepairFirst cluster={cluster} />
+      <p className="soft">{texts.promise}</p>
+    </>
+  );
+}
 
 /** One question of the restore wizard, with its answers. */
 export function Question({ title, children }: { title: string; children: ReactNode }): ReactNode {

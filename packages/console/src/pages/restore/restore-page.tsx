@@ -9,11 +9,10 @@ import { useSettings } from '../cluster/settings.tsx';
 import { Field } from '../live/field.tsx';
 import { PendingPage, Waiting } from '../parts/failure.tsx';
 import { lazily } from '../parts/lazily.tsx';
-import { RepairFirst } from './after-restore.tsx';
 import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
 import { HostSummary } from './host-summary.tsx';
-import { Choice, Question, WhichMoment } from './question.tsx';
+import { Choice, Question, RestoreHeading, WhichMoment } from './question.tsx';
 import {
   buildRestoreRequest,
   choicesOf,
@@ -112,9 +111,7 @@ function Wizard({
   return (
     <main className="page restore">
       <div>
-        <h1>{texts.title(cluster)}</h1>
-        <RepairFirst cluster={cluster} />
-        <p className="soft">{texts.promise}</p>
+        <RestoreHeading cluster={cluster} />
         <WhichMoment
           route={route}
           moment={moment}

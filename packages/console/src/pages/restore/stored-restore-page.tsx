@@ -9,9 +9,9 @@ import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { shellCommand } from '@etcd-ops/texts';
-import { RepairFirst, StillRuns } from './after-restore.tsx';
+import { StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
-import { Choice, Question, WhichMoment } from './question.tsx';
+import { Choice, Question, RestoreHeading, WhichMoment } from './question.tsx';
 import { directoriesCommand, namesMembers } from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
@@ -45,9 +45,7 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
   return (
     <main className="page restore">
       <div>
-        <h1>{texts.title(cluster)}</h1>
-        <RepairFirst cluster={cluster} />
-        <p className="soft">{texts.promise}</p>
+        <RestoreHeading cluster={cluster} />
         <WhichMoment
           route={route}
           moment={moment}

@@ -7,18 +7,17 @@ import type {
 } from '@etcd-ops/http-api';
 import { shellCommand } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
-import { ApiProblem } from '../base/api.ts';
 import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { CommandBlock } from '../parts/command-line.tsx';
-import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { ShowAll, TitledList } from '../parts/show-all.tsx';
 import { useWriting } from '../undelete/undelete-form.tsx';
 import { mustWait, PlanNeeds } from '../undelete/plan-needs.tsx';
 import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
+import { WriteProgress } from '../undelete/write-progress.tsx';
 import { useRollbackTexts } from './rollback-texts.ts';
 
 interface RollbackFormProps {
@@ -111,18 +110,13 @@ export function RollbackForm({
       <button type="submit" className="button main past" disabled={!canWrite}>
         {texts.button(total)}
       </button>
-      <div role="status">
-        {writeState?.state === 'opening' && <p>{texts.pinning}</p>}
-        {writeState?.state === 'writing' && (
-          <>
-            <p>{undeleteTexts.writing(writeState.written, writeState.keys)}</p>
-            <progress value={writeState.written} max={writeState.keys} aria-label={texts.deed} />
-          </>
-        )}
-        {isBusy && <p className="soft small">{undeleteTexts.goesOn}</p>}
-      </div>
-      {error !== undefined && <Failure error={error} />}
-      {error !== undefined && !(error instanceof ApiProblem) && <p>{undeleteTexts.lost}</p>}
+      <WriteProgress
+        writeState={writeState}
+        isBusy={isBusy}
+        error={error}
+        label={texts.deed}
+        openingText={texts.pinning}
+      />
       {(error !== undefined || terminating.length > 0) && (
         <button type="button" className="button" onClick={compare}>
           {undeleteTexts.compareAgain}

@@ -7,12 +7,12 @@ import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { refreshLive } from '../live/use-live.ts';
-import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { TitledList } from '../parts/show-all.tsx';
 import { mustWait, PlanNeeds } from './plan-needs.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
+import { WriteProgress } from './write-progress.tsx';
 
 interface UndeleteFormProps {
   route: ClusterRoute;
@@ -139,24 +139,17 @@ export function UndeleteForm({ route, plan, request, isOld, onCompare }: Undelet
       >
         {texts.button(returns + overwritten)}
       </button>
-      <div role="status">
-        {writeState?.state === 'opening' && <p>{common.opening}</p>}
-        {writeState?.state === 'writing' && (
-          <>
-            <p>{texts.writing(writeState.written, writeState.keys)}</p>
-            <progress value={writeState.written} max={writeState.keys} aria-label={texts.title} />
-          </>
-        )}
-        {isBusy && <p className="soft small">{texts.goesOn}</p>}
-      </div>
+      <WriteProgress
+        writeState={writeState}
+        isBusy={isBusy}
+        error={error}
+        label={texts.title}
+        openingText={common.opening}
+      />
       {error !== undefined && (
-        <>
-          <Failure error={error} />
-          {!(error instanceof ApiProblem) && <p>{texts.lost}</p>}
-          <button type="button" className="button" onClick={compare}>
-            {texts.compareAgain}
-          </button>
-        </>
+        <button type="button" className="button" onClick={compare}>
+          {texts.compareAgain}
+        </button>
       )}
       {!isBusy && (
         <p className="soft small">{request.kubeTarget === undefined ? `${texts.how} ${texts.undo}` : texts.how}</p>

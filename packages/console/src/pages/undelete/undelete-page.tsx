@@ -15,7 +15,7 @@ import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure, shownDetail, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
-import { ShowAll } from '../parts/show-all.tsx';
+import { KeyExamples } from '../parts/show-all.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { UndeleteForm } from './undelete-form.tsx';
 import { Differences } from './differences.tsx';
@@ -303,12 +303,7 @@ function Examples(props: {
   return (
     <details>
       <summary>{readableKey(name)}</summary>
-      <ul>
-        {examples.map((example, index) => (
-          <li key={index}>{readableKey(example)}</li>
-        ))}
-      </ul>
-      <ShowAll more={count - examples.length} onShow={onShowAll} />
+      <KeyExamples keys={examples} count={count} onShowAll={onShowAll} />
     </details>
   );
 }
