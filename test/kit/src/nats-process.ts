@@ -24,6 +24,8 @@ export interface TestNats extends AsyncDisposable {
   start(): Promise<void>;
   /** Restarts the server with another storage limit (`max_file_store`). */
   restartWithLimit(storeBytesMax: number): Promise<void>;
+  /** Replaces a part of the configuration, and resolves when the running server has reloaded it. */
+  reload(part: string, replacement: string): Promise<void>;
   /** Sends SIGSTOP, so that the process exists but does not respond. Resolves when the process is paused. */
   pause(): Promise<void>;
   resume(): void;
@@ -133,6 +135,15 @@ export class NatsProcess implements TestNats {
     await this.stop();
     this.#config = this.#config.replace(/(?<=max_file_store: )\d+/, String(storeBytesMax));
     await this.start();
+  }
+
+  async reload(part: string, replacement: string): Promise<void> {
+    const countReloads = (): number => this.log().split('Reloaded server configuration').length;
+    const before = countReloads();
+    this.#config = this.#config.replace(part, () => replacement);
+    await writeFile(this.#dir.file('nats.conf'), this.#config);
+    process.kill(this.pid, 'SIGHUP');
+    await eventually(() => countReloads() > before);
   }
 
   async kill(): Promise<void> {
