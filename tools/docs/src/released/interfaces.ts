@@ -45,7 +45,7 @@ interface Route {
 /**
  * An entry whose key has this suffix lists the required fields. That list may shrink between releases, while all other lists may only grow.
  */
-export const REQUIRES = ' requires';
+const REQUIRES = ' requires';
 
 /** Separates a field name from the regular expression for its value. Patterns may change, so they are not recorded. */
 export const PATTERN = '~';
