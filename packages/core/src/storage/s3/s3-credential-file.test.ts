@@ -25,6 +25,9 @@ test.each([
   ['cells that end with a line break', `Access key ID,Secret access key\n"${ID}\n","${SECRET}\n"\n`],
   ['wrapped headers and notes', `"Access\nkey ID",Note,Secret access key\n${ID},"one\ntwo,3,4",${SECRET}\n`],
   ['a title with a stray quote', `"Keys\nAccess key ID,Secret access key\n"${ID}","${SECRET}"\n`],
+  ['tabs around empty cells', `Note\tAccess key ID\tUser\tSecret access key\n\t"${ID}"\t\t${SECRET}\n`],
+  ['spaces around quoted cells', `Note, Access key ID, Secret access key\n "a, b" , "${ID}" , ${SECRET}\n`],
+  ['a Markdown table', `| Access key ID | Secret access key |\n| ${ID} | ${SECRET} |\n`],
   ['create-access-key', JSON.stringify({ AccessKey: { AccessKeyId: ID, SecretAccessKey: SECRET } })],
   ["MinIO's download", JSON.stringify({ url: 'http://console.invalid', accessKey: ID, secretKey: SECRET })],
   ["the SDK's spelling", JSON.stringify({ accessKeyId: ID, secretAccessKey: SECRET })],
@@ -58,6 +61,7 @@ test('AWS_PROFILE selects a profile', async () => {
 test.each([
   ['several access keys: a, b', profile('a') + profile('b', 'x')],
   ['several access keys: #2, #3', `Access key ID,Secret access key\n${ID},${SECRET}\nx,y`],
+  ['several access keys: #2, #3', `Access key ID,Secret access key,Note\n${ID},${SECRET},"old\nx,y,new`],
   ['two values for secretAccessKey', `AWS_SECRET_ACCESS_KEY=${SECRET}\nAWS_SECRET_ACCESS_KEY=x`],
   ['a role to assume', `${profile('source')}[default]\nrole_arn = arn\nsource_profile = source`],
   ['not JSON', `{"secretKey": "${SECRET}`],

@@ -30,7 +30,7 @@ export async function parseKeyRecords(text: string, isKnownName: (name: string) 
   if (SECTION.test(text)) {
     return await profileRecords(text);
   }
-  return tableRecords(text, isKnownName) ?? [{ label: '', fields: text.split('\n').flatMap(assignmentIn) }];
+  return (await tableRecords(text, isKnownName)) ?? [{ label: '', fields: text.split('\n').flatMap(assignmentIn) }];
 }
 
 function jsonRecords(node: unknown, label: string, depth: number): KeyRecord[] {
@@ -63,24 +63,15 @@ async function profileRecords(text: string): Promise<KeyRecord[]> {
 }
 
 /** Parses a table such as CSV. Its header is the first line with two known field names, because a title may stand above it. */
-function tableRecords(text: string, isKnownName: (name: string) => boolean): KeyRecord[] | undefined {
-  for (const delimiter of ',;\t|') {
-    // A quoted cell may contain delimiters and line breaks. A cell may span lines only if its closing quote is at the end of the cell, so a
-    // stray quote cannot swallow the following lines.
-    const ends = `${delimiter}\n`;
-    // Each match is the delimiter or line break before a cell, and then the cell: quoted over lines, quoted on one line, or unquoted.
-    const cells = new RegExp(
-      `([${ends}])( *"(?:[^"]|"")*"(?=\\s*(?:[${ends}]|$))| *"(?:[^"\n]|"")*"|[^${ends}]*)`,
-      'g',
-    );
-    const rows: string[][] = [];
-    for (const [, before, cell] of `\n${text}`.matchAll(cells)) {
-      if (before === '\n') rows.push([]);
-      rows.at(-1)!.push(unquote(cell!.trim()));
-    }
-    const isHeader = (row: string[]): boolean => row.filter(isKnownName).length >= 2;
-    const headerIndex = rows.findIndex(isHeader);
-    if (headerIndex >= 0) {
+async function tableRecords(text: string, isKnownName: (name: string) => boolean): Promise<KeyRecord[] | undefined> {
+  const isHeader = (row: string[]): boolean => row.filter(isKnownName).length >= 2;
+  const delimiters = [',', ';', '\t', '|'].filter((delimiter) => text.includes(delimiter));
+  // A stray quote, as in a title, swallows the lines below it. The second round therefore leaves the quotes in the cells.
+  for (const quote of ['"', null]) {
+    for (const delimiter of delimiters) {
+      const rows = await parseRows(text, { delimiter, quote });
+      const headerIndex = rows.findIndex(isHeader);
+      if (headerIndex < 0) continue;
       return rows.flatMap((row, index): KeyRecord[] =>
         index < headerIndex || isHeader(row)
           ? []
@@ -91,8 +82,14 @@ function tableRecords(text: string, isKnownName: (name: string) => boolean): Key
   return undefined;
 }
 
-function unquote(cell: string): string {
-  return /^".*"$/s.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
+/** Returns no rows for invalid CSV. The library's error is dropped, because it quotes the text. */
+async function parseRows(text: string, format: { delimiter: string; quote: string | null }): Promise<string[][]> {
+  const { parse } = await import('csv-parse/sync');
+  try {
+    return parse(text, { ...format, trim: true, relax_quotes: true, relax_column_count: true });
+  } catch {
+    return [];
+  }
 }
 
 /** Parses one line into no field or one field. A quoted value is taken with its quotes, and an unquoted one without a ` # comment`. */
