@@ -54,6 +54,7 @@ catalog:
   fast-check: 4.11.1
   fastify-type-provider-zod: 7.0.0
   fastify: 5.12.13
+  get-east-asian-width: 1.7.0
   google-auth-library: 11.4.2
   knip: 6.63.0
   kubernetes-models: 5.1.0
@@ -73,7 +74,6 @@ catalog:
   react-dom: 19.3.1
   react: 19.3.1
   rolldown: 1.6.0
-  string-width: 9.0.0
   tar-stream: 3.3.0
   turbo: 2.11.20
   typescript: 7.1.2

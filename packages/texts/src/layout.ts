@@ -1,30 +1,17 @@
-/** Returns a text's width on a terminal: two columns for Chinese characters, full-width marks and emoji, none for combining marks. */
+import { eastAsianWidth } from 'get-east-asian-width';
+
+/**
+ * Returns a text's width on a terminal: two columns for Chinese characters, full-width marks and emoji, none for combining marks. The
+ * package `string-width` uses the same table, but takes tens of milliseconds to load, and is four times slower on Chinese sentences.
+ */
 export function displayWidth(text: string): number {
   // This is a fast path for printable ASCII.
   if (/^[ -~]*$/.test(text)) return text.length;
   let width = 0;
   for (const character of text) {
-    if (!/\p{Mn}/u.test(character)) width += isWide(character.codePointAt(0)!) ? 2 : 1;
+    if (!/\p{Mn}/u.test(character)) width += eastAsianWidth(character.codePointAt(0)!);
   }
   return width;
-}
-
-/** The ranges of wide code points, from Unicode's East Asian Width. */
-const WIDE: readonly (readonly [number, number])[] = [
-  [0x1100, 0x115f],
-  [0x2e80, 0xa4cf],
-  [0xac00, 0xd7a3],
-  [0xf900, 0xfaff],
-  [0xfe30, 0xfe6f],
-  [0xff00, 0xff60],
-  [0xffe0, 0xffe6],
-  [0x1f300, 0x1f64f],
-  [0x1f900, 0x1f9ff],
-  [0x20000, 0x3fffd],
-];
-
-function isWide(codePoint: number): boolean {
-  return WIDE.some(([first, last]) => codePoint >= first && codePoint <= last);
 }
 
 export function padDisplay(text: string, width: number): string {

@@ -31,6 +31,15 @@ test('Chinese characters take two columns', () => {
   expect(displayWidth(heading!)).toBe(displayWidth(second!));
 });
 
+test.each([
+  ['🚀', 2],
+  ['✅', 2],
+  ['正常（3 分钟）', 14],
+  ['e\u0301…', 2],
+])('%s is %i columns wide', (text, width) => {
+  expect(displayWidth(text)).toBe(width);
+});
+
 test('texts are wrapped within their column on a narrow terminal', () => {
   const text = 'etcd: no member can serve a watch, because no server listens at the given address';
   const lines = renderTable(['what', 'said'], [['error', text]], 40).split('\n');
