@@ -3,8 +3,8 @@ import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Creates a directory and its missing parents, as `mkdir -p` does. Node's `recursive` option is avoided, because it retries forever if a
- * parent exists but accepts no new entries, as in /proc or in a deleted working directory.
+ * Creates a directory and its missing parents, as `mkdir -p` does. In Node 24.12, the oldest supported version, the `recursive` option
+ * retries forever if a parent exists but accepts no new entries, as in /proc or in a deleted working directory. Node 24.24 does not.
  * @returns the topmost directory that was created, or undefined if all existed.
  */
 export async function makeDirectories(path: string, mode = 0o777): Promise<string | undefined> {
