@@ -315,7 +315,6 @@ export {
 } from './repository/proofs/read-proofs.ts';
 export { type ProvenChain } from './repository/proofs/proven-chains.ts';
 export { copyRepository, type CopyReport } from './operations/copy/copy-repository.ts';
-export { collect } from './base/collect.ts';
 export { otherObject } from './operations/copy/copy-plan.ts';
 export { followsOther, readReceipts, replicate, requireOwnReplica } from './operations/copy/replicate.ts';
 export {

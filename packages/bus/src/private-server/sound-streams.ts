@@ -1,6 +1,6 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { collect, EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { TASKS_STREAM } from '../names.ts';
@@ -38,7 +38,7 @@ export async function removeLostConsumers(bus: Bus, stateDir: string): Promise<v
   const names = new Set(await readdir(folder).catch(() => []));
   if (names.size === 0) return;
   try {
-    for (const { name } of await collect((await bus.jsm()).consumers.list(TASKS_STREAM))) names.delete(name);
+    for (const { name } of await Array.fromAsync((await bus.jsm()).consumers.list(TASKS_STREAM))) names.delete(name);
     for (const name of names) await rm(join(folder, name), { recursive: true, force: true });
   } catch (error) {
     throw toBusError(error, 'Removing damaged consumers');

@@ -1,12 +1,4 @@
-import {
-  clusterPrefix,
-  collect,
-  EtcdOpsError,
-  orError,
-  storeLocationKey,
-  type StoreSpec,
-  type Surface,
-} from '@etcd-ops/core';
+import { clusterPrefix, EtcdOpsError, orError, storeLocationKey, type StoreSpec, type Surface } from '@etcd-ops/core';
 import { inEachLanguage, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -83,7 +75,7 @@ export function withSavedConnection(
 async function probe(spec: StoreSpec, cluster: string): Promise<EtcdOpsError | undefined> {
   return await orError(async () => {
     await using store = await openGivenStore(spec);
-    await collect(store.list(`${clusterPrefix(cluster)}receipt/`));
+    await Array.fromAsync(store.list(`${clusterPrefix(cluster)}receipt/`));
     return undefined;
   });
 }

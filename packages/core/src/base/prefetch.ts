@@ -1,5 +1,4 @@
 import { cancelled } from './clock.ts';
-import { collect } from './collect.ts';
 
 /**
  * The default number of concurrent reads, which equals a store's default limit of concurrent requests. Small reads from a remote store are
@@ -70,5 +69,5 @@ export async function fetchAll<Item, Value>(
 ): Promise<Value[]> {
   const readUnlessAborted: typeof read = (item, readSignal) =>
     readSignal.aborted ? Promise.reject(cancelled(readSignal.reason)) : read(item, readSignal);
-  return await collect(prefetch(items, readUnlessAborted, { signal, readsAhead }));
+  return await Array.fromAsync(prefetch(items, readUnlessAborted, { signal, readsAhead }));
 }

@@ -6,7 +6,6 @@ import {
   LaterFormatError,
   recordKind,
 } from '../base/checked-json.ts';
-import { collect } from '../base/collect.ts';
 import { countField, timeField } from '../base/document-fields.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
@@ -78,7 +77,7 @@ export async function findReceiptKey(
   { cluster, destination }: ReceiptName,
   { listed, signal }: ReadOptions = {},
 ): Promise<string | undefined> {
-  const all = listed ?? (await collect(store.list(`${clusterPrefix(cluster)}receipt/`, signal && { signal })));
+  const all = listed ?? (await Array.fromAsync(store.list(`${clusterPrefix(cluster)}receipt/`, signal && { signal })));
   const generationOf = ({ key }: ObjectInfo): number => Number(KEY.exec(key)?.[2] ?? 0);
   const keys = [...all].filter((info) => isReceiptFor(destination, info));
   return currentOf(keys, (left, right) => generationOf(left) - generationOf(right))?.key;

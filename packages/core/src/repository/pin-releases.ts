@@ -3,7 +3,6 @@
 // The next copy removes the pin there, and deletes the note. The notes are stored in the folder `receipt`, with the records of completed
 // copies. In that folder, older versions of etcd-ops neither delete them nor report them as unknown objects.
 import { z } from 'zod';
-import { collect } from '../base/collect.ts';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { readReplicaReceipt, receiptKey } from './copy-receipt.ts';
@@ -52,7 +51,7 @@ export function pendingReleases(cluster: string, keys: Iterable<string>): PinRel
  */
 async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<string>> {
   const [receipts, replicaReceipt, record] = await Promise.all([
-    collect(store.list(`${clusterPrefix(cluster)}receipt/`)),
+    Array.fromAsync(store.list(`${clusterPrefix(cluster)}receipt/`)),
     readReplicaReceipt(store, cluster),
     readClusterRecord(store, cluster).catch((error: unknown) => {
       if (!isDamagedRecord(error)) throw error;

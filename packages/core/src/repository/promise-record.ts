@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { collect } from '../base/collect.ts';
 import {
   decodeDocument,
   DOCUMENT_BYTES_MAX,
@@ -50,7 +49,7 @@ export async function listPromises(
   cluster: string,
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
-  const listed = await collect(store.list(`${clusterPrefix(cluster)}promise/`, signal && { signal }));
+  const listed = await Array.fromAsync(store.list(`${clusterPrefix(cluster)}promise/`, signal && { signal }));
   return listed.map(({ key }) => key).filter((key) => parseRetentionKey(key) !== undefined);
 }
 

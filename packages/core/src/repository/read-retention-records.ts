@@ -1,4 +1,3 @@
-import { collect } from '../base/collect.ts';
 import { isEtcdOpsError, orError } from '../base/errors.ts';
 import { fetchAll, prefetch } from '../base/prefetch.ts';
 import { isUnavailable } from '../base/unavailable-object.ts';
@@ -48,7 +47,7 @@ export async function readRetentionRecords(
   { kinds = ['pin', 'hold', 'mark'], ...options }: Cancellable & { kinds?: readonly RetentionRecordKind[] } = {},
 ): Promise<RetentionRecords> {
   const list = (kind: string, signal: AbortSignal): Promise<ObjectInfo[]> =>
-    collect(store.list(`${clusterPrefix(cluster)}${kind}/`, { signal }));
+    Array.fromAsync(store.list(`${clusterPrefix(cluster)}${kind}/`, { signal }));
   return await readListedRecords(store, (await fetchAll(kinds, list, options)).flat(), options);
 }
 

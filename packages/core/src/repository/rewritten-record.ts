@@ -2,7 +2,6 @@
 // Scaleway to 1,000 (its Object Storage FAQ), and StorageGRID to 10,000 (its S3 manual, "Object versioning"). MinIO keeps all versions of
 // a small object in one file, which it rewrites each time. Such a record therefore moves to a new key from time to time.
 import { z } from 'zod';
-import { collect } from '../base/collect.ts';
 import { countField } from '../base/document-fields.ts';
 import { isStoreRefusal } from '../base/errors.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
@@ -78,7 +77,9 @@ async function removeEarlierKeys(store: ObjectStore, { keyOf, signal }: Rewritte
   const lastKey = keyOf(last);
   await discardRecord(store, lastKey, signal);
   if (last === 0) return;
-  const listed = await collect(store.list(lastKey.slice(0, lastKey.lastIndexOf('/') + 1), signal && { signal }));
+  const listed = await Array.fromAsync(
+    store.list(lastKey.slice(0, lastKey.lastIndexOf('/') + 1), signal && { signal }),
+  );
   const existing = new Set(listed.map(({ key }) => key));
   const first = Math.max(0, last - LOOK_BACK);
   const earlier = Array.from({ length: last - first }, (_, index) => keyOf(first + index));

@@ -16,7 +16,6 @@ import {
   StorageSharedKeyCredential,
 } from '@azure/storage-blob';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../base/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import { openStore } from './open-store.ts';
 import { describeObjectStore } from './testing/object-store-conformance.ts';
@@ -72,7 +71,7 @@ describe('Azurite', skipFor(missingAzurite()), () => {
     expect((await reader.get('sas/large')).equals(body)).toBe(true);
     await expect(reader.put('sas/b', Buffer.from('x'))).rejects.toMatchObject({ code: 'STORE_DENIED' });
     await writer.delete(['sas/large']);
-    expect((await collect(reader.list('sas/'))).map(({ key }) => key)).toEqual(['sas/a=2Eb']);
+    expect((await Array.fromAsync(reader.list('sas/'))).map(({ key }) => key)).toEqual(['sas/a=2Eb']);
   });
 
   test('a wrong key and a missing container are named', async () => {
@@ -90,7 +89,9 @@ describe('Azurite', skipFor(missingAzurite()), () => {
     await store.put('plain/a', Buffer.from('x'));
     const [version] = await store.versions!.ofKey('plain/a');
     expect(version).toMatchObject({ isCurrent: true, bytes: 1 });
-    expect(Buffer.concat(await collect(store.versions!.stream('plain/a', version!.versionId))).toString()).toBe('x');
+    expect(Buffer.concat(await Array.fromAsync(store.versions!.stream('plain/a', version!.versionId))).toString()).toBe(
+      'x',
+    );
     expect(await store.bucketFacts!()).toMatchObject({ versioning: 'off', objectLock: { enabled: false } });
   });
 });
@@ -109,7 +110,7 @@ describe('fake-gcs-server', skipFor(missingFakeGcs()), () => {
 
   test('a missing bucket is named', async () => {
     const missing = await open('missing');
-    await expect(collect(missing.list(''))).rejects.toMatchObject({ code: 'STORE_NO_BUCKET' });
+    await expect(Array.fromAsync(missing.list(''))).rejects.toMatchObject({ code: 'STORE_NO_BUCKET' });
     await expect(missing.put('a', Buffer.from('x'))).rejects.toMatchObject({ code: 'STORE_NO_BUCKET' });
   });
 });

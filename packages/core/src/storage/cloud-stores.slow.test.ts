@@ -9,7 +9,6 @@ import {
   type ServerFaultEffect,
 } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../base/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import { storeAsOf } from './common/store-as-of.ts';
 import { imitateAzure, imitateGcs, hurriedClock, type ImitatedCloud } from './testing/imitated-clouds.ts';
@@ -110,7 +109,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
     test('an upload that is denied shows nothing', async () => {
       fail(cloud.part, { kind: 'refuse', status: 403, code: 'Denied' });
       await expect(uploadFile()).rejects.toMatchObject({ code: 'STORE_DENIED' });
-      expect(await collect(store.list(''))).toEqual([]);
+      expect(await Array.fromAsync(store.list(''))).toEqual([]);
     });
 
     test('a retry waits as long as the store asks', async () => {
@@ -133,7 +132,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
     test('a missing bucket is neither empty nor a missing object', async () => {
       const other = await service.open({ bucket: 'other' });
       const calls = [
-        () => collect(other.list('')),
+        () => Array.fromAsync(other.list('')),
         () => other.stat('a'),
         () => other.get('a'),
         () => other.delete(['a']),
@@ -168,7 +167,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
       const reading = store.stream('a')[Symbol.asyncIterator]();
       await reading.next();
       await store.put('a', LARGE.subarray(1, MEBIBYTE + 1));
-      await expect(collect({ [Symbol.asyncIterator]: () => reading })).rejects.toMatchObject({
+      await expect(Array.fromAsync({ [Symbol.asyncIterator]: () => reading })).rejects.toMatchObject({
         code: 'STORE_REFUSED',
         message: expect.stringContaining('replaced'),
       });
@@ -196,7 +195,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
       for (const effect of [{ kind: 'half-answer' } as const, BUSY]) {
         service.server.faults.add({ operation: cloud.list, effect, every: 5, times: 3 });
       }
-      expect((await collect(store.list('list/'))).map(({ key }) => key)).toEqual(keys);
+      expect((await Array.fromAsync(store.list('list/'))).map(({ key }) => key)).toEqual(keys);
       expect(service.server.seen.some(({ url }) => /start(?:From|Offset)=/.test(url))).toBe(true);
     });
 
@@ -218,7 +217,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
         code: 'STORE_DENIED',
         message: expect.stringContaining('k3'),
       });
-      expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['k3']);
+      expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['k3']);
       expect(await store.objectLock!('k3')).toEqual({
         retainUntilMs: Date.UTC(2200, 0),
         mode: 'governance',
@@ -238,8 +237,8 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
         () => store.get('a'),
         () => store.stat('a'),
         () => store.delete(['a']),
-        () => collect(store.list('')),
-        () => collect(store.versions!.list('')),
+        () => Array.fromAsync(store.list('')),
+        () => Array.fromAsync(store.versions!.list('')),
         () => store.extendLock!('a', { retainUntilMs: Date.UTC(2200, 0), mode: 'compliance' }),
       ];
       for (const call of calls) {

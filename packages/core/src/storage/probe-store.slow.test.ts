@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { collect } from '../base/collect.ts';
 import { EtcdOpsError } from '../base/errors.ts';
 import { probeStore } from './probe/probe-store.ts';
 import type { BehaviourName } from './probe/store-behaviours.ts';
@@ -141,5 +140,5 @@ test('a locked container of Azure has no fault, and is not filled with objects t
     { name: 'paging', answer: 'unknown', lacks: 'deletion' },
   ]);
   expect(isClean).toBe(false);
-  expect((await collect(store.list(''))).length).toBeLessThan(25);
+  expect((await Array.fromAsync(store.list(''))).length).toBeLessThan(25);
 });

@@ -1,6 +1,6 @@
 import { renameSync, rmSync, symlinkSync } from 'node:fs';
 import { clusterSpecSchema, fleetId, flushEvents, lastEvent, readStreamFiles, TASKS_STREAM } from '@etcd-ops/bus';
-import { collect, endWriter, EtcdOpsError, restorableRanges } from '@etcd-ops/core';
+import { endWriter, EtcdOpsError, restorableRanges } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { testLogger } from '@etcd-ops/service-kit/testing';
@@ -83,7 +83,7 @@ async function hostWithBacklog(signal: AbortSignal) {
   };
   const readSetAside = async (): Promise<number[]> => {
     const [problem] = await readSetAsideProblems(dir.file('first'));
-    const found = problem?.id === 'nats-set-aside' ? await collect(readStreamFiles(problem.facts.path)) : [];
+    const found = problem?.id === 'nats-set-aside' ? await Array.fromAsync(readStreamFiles(problem.facts.path)) : [];
     const blocks = found.flatMap((one) => (one instanceof Error ? [] : (one.event.rows ?? [])));
     return blocks.flatMap((rows) => Array.from({ length: rows.rowCount }, (_, row) => rows.main(row)));
   };

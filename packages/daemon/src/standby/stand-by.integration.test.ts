@@ -1,5 +1,5 @@
 import { clusterSpecSchema, fleetId, flushEvents, lastEvent } from '@etcd-ops/bus';
-import { collect, openStore, readWriter, repositoryHead, systemClock } from '@etcd-ops/core';
+import { openStore, readWriter, repositoryHead, systemClock } from '@etcd-ops/core';
 import { faultyStore } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
@@ -202,12 +202,12 @@ test('the last writer captures without the store, and stores what waits without 
   });
 
   takeStoreAway();
-  const before = await collect(store.list(''));
+  const before = await Array.fromAsync(store.list(''));
   await serve(async (daemon) => {
     await capture(daemon, 3);
     expect(await flushEvents(daemon.bus, 'prod', { timeoutMs: 200 })).toBeDefined();
   });
-  expect(await collect(store.list(''))).toEqual(before);
+  expect(await Array.fromAsync(store.list(''))).toEqual(before);
 
   await etcd.members[0]!.stop();
   ofElection.faults.length = 0;

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import {
   cancelled,
-  collect,
   EtcdOpsError,
   KEY_VERSIONS_MAX,
   putWriter,
@@ -73,7 +72,7 @@ test('exactly one of several standbys wins, however their requests interleave', 
     const ends = elections.map((election) => election[Symbol.asyncDispose]());
     await vi.advanceTimersByTimeAsync(2_000);
     await Promise.all(ends);
-    expect(await Promise.race([collect(store.list('')), vi.advanceTimersByTimeAsync(200)])).toEqual([]);
+    expect(await Promise.race([Array.fromAsync(store.list('')), vi.advanceTimersByTimeAsync(200)])).toEqual([]);
   }
 });
 
@@ -96,7 +95,7 @@ test('the next standby follows soon if the host of the winner is lost, and remov
   await secondsToWin(electionIn(ofLostHost), 1);
   ofLostHost.put = () => new Promise(() => undefined);
   expect(await secondsToWin(electionIn(store), 60)).toSatisfy((seconds: number) => seconds >= 9 && seconds < 14);
-  expect(await collect(store.list(''))).toHaveLength(1);
+  expect(await Array.fromAsync(store.list(''))).toHaveLength(1);
 });
 
 test.for([
@@ -118,7 +117,7 @@ test('once the winner holds the lease, its record goes, and a late candidate sti
   await putLease(store);
   await vi.advanceTimersByTimeAsync(5_000);
   expect(await electionIn(store).findWinner()).toBe('cp1');
-  expect(await collect(store.list(''))).toHaveLength(1);
+  expect(await Array.fromAsync(store.list(''))).toHaveLength(1);
 });
 
 test('a store that forbids deleting does not keep the record of a loser alive', async () => {

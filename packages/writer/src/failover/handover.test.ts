@@ -1,7 +1,7 @@
 import { utimesSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { collect, renewStandby } from '@etcd-ops/core';
+import { renewStandby } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { expect, test } from 'vitest';
 import { storedSite } from '../testing/stored-site.ts';
@@ -33,7 +33,7 @@ test.for<[string, { canCapture?: boolean; isInReserve?: boolean; host?: string; 
     const facts = { host: 'cp2', member: '2', ttlMs: 600_000, ...record };
     await renewStandby(store, 'test', { version: 1, kind: 'standby', ...facts }, signal);
     const atS = clock.now() / 1_000 - ageS;
-    for (const { key } of await collect(store.list('test/writer/'))) {
+    for (const { key } of await Array.fromAsync(store.list('test/writer/'))) {
       utimesSync(join(cluster.store.bucket, key), atS, atS);
     }
   };

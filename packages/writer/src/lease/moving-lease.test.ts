@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import {
-  collect,
   encodeWriter,
   endWriter,
   EtcdOpsError,
@@ -43,7 +42,7 @@ function createSite() {
     clock,
     leaseOf,
     pass,
-    keys: async () => (await collect(store.list(`${CLUSTER}/writer/`))).map(({ key }) => key),
+    keys: async () => (await Array.fromAsync(store.list(`${CLUSTER}/writer/`))).map(({ key }) => key),
     mostVersions: () => Math.max(...store.versionCounts.values()),
     renew: async (lease: RepositoryLease, times: number): Promise<void> => {
       for (let count = 0; count < times; count++) {
@@ -210,7 +209,7 @@ test.for([Infinity, 25])('a standby keeps one record in a store that allows %d v
     position = await renewStandby(store, CLUSTER, { ...record, ...(position && { position }) }, AbortSignal.any([]));
   };
   for (let count = 0; count < 2 * KEY_VERSIONS_MAX; count++) await renew();
-  const listed = await collect(store.list(`${CLUSTER}/writer/`));
+  const listed = await Array.fromAsync(store.list(`${CLUSTER}/writer/`));
   await renew();
   expect(mostVersions()).toBeLessThanOrEqual(KEY_VERSIONS_MAX + 1);
   expect(await readStandbys(store, CLUSTER)).toMatchObject([{ host: 'cp2', position }]);

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, statfsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collect, openStore, readInventory, readRetentionRecords, restorableRanges } from '@etcd-ops/core';
+import { openStore, readInventory, readRetentionRecords, restorableRanges } from '@etcd-ops/core';
 import { QUIET_VARIABLES, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { Keys, runCli, runCliOk, startCli, startS3Bucket, startWebhook, type CliOptions } from '../../fixture/index.ts';
 import { mountPrivateDisk } from '../../installed/private-disk.ts';
@@ -153,7 +153,7 @@ async function describeEtcd(keys: Keys): Promise<string> {
 async function startStore(owned: AsyncDisposableStack) {
   const bucket = owned.use(await startS3Bucket());
   const store = owned.use(await openStore(bucket.spec));
-  const listKeys = async (): Promise<string[]> => (await collect(store.list(''))).map(({ key }) => key);
+  const listKeys = async (): Promise<string[]> => (await Array.fromAsync(store.list(''))).map(({ key }) => key);
   return {
     ...bucket,
     /** Returns the function that brings the present objects back. */

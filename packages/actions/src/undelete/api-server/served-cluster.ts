@@ -1,12 +1,4 @@
-import {
-  collect,
-  EtcdOpsError,
-  latin1KeyText,
-  prefixRange,
-  type KeyRange,
-  type KeyValue,
-  type Moment,
-} from '@etcd-ops/core';
+import { EtcdOpsError, latin1KeyText, prefixRange, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
 import { isKubernetesError, type ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   isCustom,
@@ -170,7 +162,7 @@ export class ServedCluster {
   }
 
   async below(prefix: Buffer, revision = 0): Promise<ServedPair[]> {
-    return await collect(this.range(prefixRange(prefix), revision));
+    return await Array.fromAsync(this.range(prefixRange(prefix), revision));
   }
 
   async getAll(keys: readonly Buffer[], revision = 0): Promise<ServedPair[]> {

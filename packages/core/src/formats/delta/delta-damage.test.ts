@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { bufferBytes } from '../../base/testing/buffer-bytes.ts';
@@ -113,8 +112,8 @@ for (const codec of CODECS) {
           const [left, right] = await Promise.all(
             [damaged, bytes].map(async (each) => (await DeltaReader.open(bufferDeltaSource(each))).rowBlocks()),
           );
-          expect((await collect(left!)).map((block) => block.bytes.toString('hex'))).toEqual(
-            (await collect(right!)).map((block) => block.bytes.toString('hex')),
+          expect((await Array.fromAsync(left!)).map((block) => block.bytes.toString('hex'))).toEqual(
+            (await Array.fromAsync(right!)).map((block) => block.bytes.toString('hex')),
           );
         }
       }
@@ -317,7 +316,7 @@ test('each check finds the corruption that only it can find', async () => {
   inRow[DELTA_HEADER_BYTES + BLOCK_HEADER_BYTES + 200]! ^= 1;
   // Ranged reading has the CRC only.
   const reader = await DeltaReader.open(bufferDeltaSource(inRow));
-  await expect(collect(reader.rowBlocks())).rejects.toThrow(/fail their CRC/);
+  await expect(Array.fromAsync(reader.rowBlocks())).rejects.toThrow(/fail their CRC/);
   await expect(decodeDelta(inRow)).rejects.toThrow(/SHA-256/);
   // With the CRC forged, the SHA-256 alone stands.
   const start = DELTA_HEADER_BYTES;
@@ -328,7 +327,7 @@ test('each check finds the corruption that only it can find', async () => {
   );
   inRow.writeUInt32LE(crc32c(inRow.subarray(start, start + 44)), start + 44);
   const forged = await DeltaReader.open(bufferDeltaSource(inRow));
-  expect(await collect(forged.rowBlocks())).toHaveLength(1);
+  expect(await Array.fromAsync(forged.rowBlocks())).toHaveLength(1);
   await expect(forged.verify()).rejects.toThrow(/SHA-256/);
   await expect(decodeDelta(inRow)).rejects.toThrow(/SHA-256/);
 });

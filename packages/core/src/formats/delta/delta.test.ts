@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { CODECS } from '../codec/codec.ts';
 import { RevisionDigest } from '../rows/row-block.ts';
 import { decodeDelta } from './decode-delta.ts';
@@ -77,7 +76,7 @@ test('decodes to its input, as a whole and by ranges, with every codec and any b
         expect(reader.facts).toEqual(whole.facts);
         await reader.verify();
         const middle = rows[rows.length >> 1]!.main;
-        const part = await collect(reader.rowBlocks({ fromRevision: middle, toRevision: middle }));
+        const part = await Array.fromAsync(reader.rowBlocks({ fromRevision: middle, toRevision: middle }));
         const mains = part.flatMap((block) => Array.from({ length: block.rowCount }, (_, row) => block.main(row)));
         expect(mains.filter((main) => main === middle).length).toBe(rows.filter((row) => row.main === middle).length);
       },
@@ -213,7 +212,7 @@ test('opening and resuming need few small reads', async () => {
   await reader.times();
   expect(reads).toHaveLength(2);
   expect(reader.index.length).toBeGreaterThan(50);
-  const blocks = await collect(reader.rowBlocks({ fromRevision: 20_000, toRevision: 20_001 }));
+  const blocks = await Array.fromAsync(reader.rowBlocks({ fromRevision: 20_000, toRevision: 20_001 }));
   expect(blocks.length).toBeLessThanOrEqual(2);
   expect(reads.slice(2).reduce((sum, [, length]) => sum + length, 0)).toBeLessThan(2 * ROWS_BLOCK_BYTES_TARGET + 1000);
 });
@@ -223,7 +222,7 @@ test('a cancelled signal stops decoding and reading', async () => {
   const signal = AbortSignal.abort();
   await expect(decodeDelta(bytes, { signal })).rejects.toMatchObject({ code: 'CANCELLED' });
   const reader = await DeltaReader.open(bufferDeltaSource(bytes));
-  await expect(collect(reader.rowBlocks({ signal }))).rejects.toMatchObject({ code: 'CANCELLED' });
+  await expect(Array.fromAsync(reader.rowBlocks({ signal }))).rejects.toMatchObject({ code: 'CANCELLED' });
   await expect(reader.verify({ signal })).rejects.toMatchObject({ code: 'CANCELLED' });
 });
 

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
-import { collect } from '../../base/collect.ts';
 import { isUnavailable } from '../../base/unavailable-object.ts';
 import { bufferDeltaSource } from '../../formats/delta/delta-reader.ts';
 import { readFactsOfWhole } from '../../formats/encryption/age-source.ts';
@@ -69,7 +68,7 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
 }
 
 async function readAndVerify(item: CopyItem, options: CopyObjectOptions): Promise<Buffer> {
-  const body = Buffer.concat(await collect(checkedBytes(item, options)));
+  const body = Buffer.concat(await Array.fromAsync(checkedBytes(item, options)));
   assertDocument(item, body);
   if (item.kind === 'delta' && item.key.endsWith('.age')) {
     await readFactsOfWhole(bufferDeltaSource(body)).catch(rethrowAsProblem);

@@ -1,7 +1,6 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { clusterRecordKey } from '../../repository/keys/object-key.ts';
 import { pendingReleases } from '../../repository/pin-releases.ts';
@@ -191,7 +190,8 @@ test('receipts move to new keys, and still keep a clone of the source out of the
   }
   await send(stores);
   await send(stores);
-  const keysIn = async (store: ObjectStore) => (await collect(store.list(`${cluster}/receipt/`))).map(({ key }) => key);
+  const keysIn = async (store: ObjectStore) =>
+    (await Array.fromAsync(store.list(`${cluster}/receipt/`))).map(({ key }) => key);
   expect(await keysIn(source)).toEqual([`${cluster}/receipt/sent-far.1.json`]);
   expect(await keysIn(target)).toEqual([`${cluster}/receipt/received.1.json`]);
   expect(await readReplicaReceipt(target, cluster)).toMatchObject({ sequence: 3 });

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
@@ -120,8 +121,4 @@ function assertSafeToExtract(files: readonly HostFile[]): void {
       throw new Error(`${JSON.stringify(name)} is inside of a ${parent}`);
     }
   }
-}
-
-function isUtf8(bytes: Buffer): boolean {
-  return Buffer.from(bytes.toString()).equals(bytes);
 }

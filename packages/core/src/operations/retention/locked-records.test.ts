@@ -1,5 +1,4 @@
 import { expect, test, vi } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError, isEtcdOpsError, orError } from '../../base/errors.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import {
@@ -48,7 +47,7 @@ async function lockedContainer() {
       await createPin(store, { cluster, target: { kind: 'revision', revision: 15 }, reason: 'a test', nowMs }),
     collectGarbage: async () => await applyCollection(await planCollection(options), options),
     records: async () =>
-      (await collect(store.list(`${cluster}/`))).filter(({ key }) => /\/(pin|hold|mark)\//.test(key)),
+      (await Array.fromAsync(store.list(`${cluster}/`))).filter(({ key }) => /\/(pin|hold|mark)\//.test(key)),
   };
 }
 

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { collect } from '../../base/collect.ts';
 import { decodeDocument, DOCUMENT_BYTES_MAX, recordKind } from '../../base/checked-json.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { lazily } from '../../base/lazily.ts';
@@ -105,5 +104,5 @@ async function readVersion(
   { signal, ...range }: { offset?: number; length?: number; signal: Signal },
 ): Promise<Buffer> {
   const cancel = signal === undefined ? {} : { signal };
-  return Buffer.concat(await collect(versions.stream(key, versionId, { ...range, ...cancel })));
+  return Buffer.concat(await Array.fromAsync(versions.stream(key, versionId, { ...range, ...cancel })));
 }

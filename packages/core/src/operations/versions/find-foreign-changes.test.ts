@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { ENDED_RECORD } from '../../repository/end-record.ts';
 import { clusterRecordKey, manifestKey } from '../../repository/keys/object-key.ts';
 import { encodeClusterRecord } from '../../repository/repository-records.ts';
@@ -49,7 +48,7 @@ async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker'
     return view;
   };
   const keys = async (): Promise<string[]> =>
-    (await collect(store.list(''))).map(({ key }) => key).filter((key) => !key.includes('/promise/'));
+    (await Array.fromAsync(store.list(''))).map(({ key }) => key).filter((key) => !key.includes('/promise/'));
   const collectGarbage = async (): Promise<number> => {
     const policy = retentionPolicyOf({ maxBackups: 1, timeZone: 'UTC' });
     const options = { store, cluster, policy, orphanGraceMs: 0, graceMs: 0, now: () => bucket.nowMs };

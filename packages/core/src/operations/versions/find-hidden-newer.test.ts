@@ -1,5 +1,4 @@
 import { describe, expect, test, vi } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { manifestKey } from '../../repository/keys/object-key.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
@@ -34,7 +33,7 @@ async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker'
     return await findHiddenNewer(view, inventory, planRestore(inventory, { kind: 'latest' }), { only });
   };
   const wipe = async (prefix: string): Promise<void> =>
-    await store.delete((await collect(store.list(prefix))).map(({ key }) => key));
+    await store.delete((await Array.fromAsync(store.list(prefix))).map(({ key }) => key));
   return { bucket, store, at, deltas, listings, inspect, wipe };
 }
 

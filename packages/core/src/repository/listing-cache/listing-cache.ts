@@ -8,7 +8,6 @@
 //
 // The cache may therefore still show an old object that has been deleted. Restores, garbage collection, and code that writes pins and holds
 // MUST list the store directly.
-import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { witnessPrefix } from '../keys/evidence-key.ts';
 import { noticesPrefix } from '../keys/notices-key.ts';
@@ -187,7 +186,9 @@ export class ListingCache {
   async #listWhole(signal: AbortSignal | undefined): Promise<void> {
     const beganMs = performance.now();
     const options = { isIgnored: (key: string) => !this.#isCached(folderOf(key)), ...(signal && { signal }) };
-    const objects = await collect(this.#store.list(clusterPrefix(this.#cluster), { ...options, readsAll: true }));
+    const objects = await Array.fromAsync(
+      this.#store.list(clusterPrefix(this.#cluster), { ...options, readsAll: true }),
+    );
     const byFolder = Map.groupBy(objects, ({ key }) => folderOf(key));
     this.#newestTimeline = 0;
     // Update every folder that was or is present, and find the highest timeline in names such as `<cluster>/t00000002/delta/`.
@@ -241,7 +242,7 @@ export class ListingCache {
 
   async #listFolder(folder: string, after: string, signal: AbortSignal | undefined): Promise<void> {
     const listing = this.#store.list(folder, { ...(after !== '' && { after }), ...(signal && { signal }) });
-    const objects = (await collect(listing)).filter(({ key }) => folderOf(key) === folder);
+    const objects = (await Array.fromAsync(listing)).filter(({ key }) => folderOf(key) === folder);
     if (this.#storeListing(folder, after, objects).hasRemovals) this.#expiredMs = performance.now();
   }
 

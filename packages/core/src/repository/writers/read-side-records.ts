@@ -1,5 +1,4 @@
 import { decodeDocument, DOCUMENT_BYTES_MAX, type DocumentKind } from '../../base/checked-json.ts';
-import { collect } from '../../base/collect.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { fetchAll } from '../../base/prefetch.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
@@ -20,7 +19,7 @@ export async function readSideRecords<Content>(
   kind: DocumentKind<Content>,
   { listed, signal }: { listed?: readonly ObjectInfo[]; signal?: AbortSignal | undefined },
 ): Promise<StoredRecord<Content>[]> {
-  const list = () => collect(store.list(writerPrefix(cluster), signal && { signal }));
+  const list = () => Array.fromAsync(store.list(writerPrefix(cluster), signal && { signal }));
   let isOutdated = false;
   const read = async (info: ObjectInfo, cancel: AbortSignal): Promise<StoredRecord<Content>[]> => {
     if (!isStandbyKey(info.key) || isEndedRecord(info)) return [];

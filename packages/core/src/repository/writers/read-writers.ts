@@ -1,7 +1,6 @@
 import { pidNamespaceId, processState } from '../../base/process-start.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
-import { collect } from '../../base/collect.ts';
 import { deleteUnlessLocked, isEndedRecord } from '../end-record.ts';
 import { currentOf, rewriteRecord } from '../rewritten-record.ts';
 import { isNoRecord } from '../unusable-record.ts';
@@ -41,7 +40,7 @@ export async function listWriters(
   cluster: string,
   { signal }: Cancellable = {},
 ): Promise<ListedWriter[]> {
-  const listed = await collect(store.list(writerPrefix(cluster), signal && { signal }));
+  const listed = await Array.fromAsync(store.list(writerPrefix(cluster), signal && { signal }));
   return currentWriters(listed.filter(({ key }) => parseWriterKey(key) !== undefined));
 }
 

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { MemoryVersions } from '../testing/memory-versions.ts';
 import { describeLocks, describeVersions } from '../testing/versions-conformance.ts';
 import { storeAsOf } from './store-as-of.ts';
@@ -19,7 +18,9 @@ describe.each(['marker', 'time', 'unrecorded'] as const)('with deletions recorde
     await store.put('p/new', Buffer.from('new'));
     const contentsAt = async (timeMs: number): Promise<string[]> => {
       const past = await storeAsOf(store, timeMs);
-      return await Promise.all((await collect(past.list('p/'))).map(async ({ key }) => String(await past.get(key))));
+      return await Promise.all(
+        (await Array.fromAsync(past.list('p/'))).map(async ({ key }) => String(await past.get(key))),
+      );
     };
     expect(await contentsAt(999)).toEqual([]);
     expect(await contentsAt(1999)).toEqual(['first p/a', 'first p/b']);
@@ -29,7 +30,7 @@ describe.each(['marker', 'time', 'unrecorded'] as const)('with deletions recorde
     expect(String(await unlisted.get('p/a', { offset: -3 }))).toBe('p/a');
     expect(await unlisted.stat('p/new')).toBeUndefined();
     await expect(unlisted.get('p/new')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
-    expect((await collect(unlisted.list('', { after: 'p/a' }))).map(({ key }) => key)).toEqual(['p/b', 'q/c']);
+    expect((await Array.fromAsync(unlisted.list('', { after: 'p/a' }))).map(({ key }) => key)).toEqual(['p/b', 'q/c']);
     await expect(unlisted.put('p/a', Buffer.alloc(1))).rejects.toMatchObject({ code: 'STORE_REFUSED' });
     await expect(unlisted.delete(['p/a'])).rejects.toMatchObject({ code: 'STORE_REFUSED' });
   });

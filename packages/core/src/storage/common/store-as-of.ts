@@ -1,4 +1,3 @@
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { assertPrefix } from './key-rules.ts';
 import type {
@@ -92,7 +91,7 @@ class PastStore implements ObjectStore {
   }
 
   async get(key: string, options: ReadOptions & { bytesMax?: number } = {}): Promise<Buffer> {
-    return Buffer.concat(await collect(this.stream(key, { bytesMax: GET_BYTES_MAX_DEFAULT, ...options })));
+    return Buffer.concat(await Array.fromAsync(this.stream(key, { bytesMax: GET_BYTES_MAX_DEFAULT, ...options })));
   }
 
   async *stream(key: string, options: ReadOptions & { bytesMax?: number } = {}): AsyncGenerator<Buffer> {

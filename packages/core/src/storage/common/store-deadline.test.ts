@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { systemClock, type Clock } from '../../base/clock.ts';
-import { collect } from '../../base/collect.ts';
 import { responseTimeout } from '../../base/response-timer.ts';
 import { LocalStore } from '../local/local-store.ts';
 import { hurriedClock, imitateAzure, imitateGcs } from '../testing/imitated-clouds.ts';
@@ -36,8 +35,8 @@ describe.for([
     const [store, { signal, end }] = [await service.open(), ending()];
     service.server.faults.add({ matches: () => (end(), true), effect: { kind: 'hold', until: NEVER } });
     const expected = unlessStopped(silence(store.description));
-    await expect(collect(store.list('', { signal }))).rejects.toMatchObject(expected);
-    await expect(collect(store.list('', { signal }))).rejects.toMatchObject(expected);
+    await expect(Array.fromAsync(store.list('', { signal }))).rejects.toMatchObject(expected);
+    await expect(Array.fromAsync(store.list('', { signal }))).rejects.toMatchObject(expected);
     await expect(store.put('a', Buffer.from('x'), { signal })).rejects.toMatchObject(expected);
   });
 
@@ -80,6 +79,6 @@ describe.for([
     const { signal, end } = ending();
     const store = new LocalStore(dir.path, { limit: () => (end(), unlessAborted(NEVER, signal)) });
     await expect(store.get('a', { signal })).rejects.toMatchObject(unlessStopped(silence(dir.path)));
-    await expect(collect(store.list('', { signal }))).rejects.toMatchObject(unlessStopped(silence(dir.path)));
+    await expect(Array.fromAsync(store.list('', { signal }))).rejects.toMatchObject(unlessStopped(silence(dir.path)));
   });
 });

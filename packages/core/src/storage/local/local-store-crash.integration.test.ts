@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { LocalStore } from './local-store.ts';
 
 const ROUNDS = 15;
@@ -48,7 +47,7 @@ test('a killed writer leaves only complete objects, and all that it reported', a
       const reported = await killAfter(writer, 1 + Math.floor(random() * PUTS_BEFORE_KILL_MAX), random() * 15);
       if (writer.exitCode === null && writer.signalCode === null) await once(writer, 'exit');
       expect(writer.signalCode).toBe('SIGKILL');
-      const listed = await collect(store.list(''));
+      const listed = await Array.fromAsync(store.list(''));
       for (const { key, bytes } of listed) {
         const body = await store.get(key);
         // Each body repeats its own key and ends with its length, so a partial body is recognised.

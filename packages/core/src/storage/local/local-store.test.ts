@@ -15,7 +15,6 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { withoutRoot } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { storeError } from '../common/local-errors.ts';
 import { TEMPORARY_PREFIX } from './local-paths.ts';
 import { LocalStore } from './local-store.ts';
@@ -39,7 +38,7 @@ test('a relative bucket is resolved from the working directory', async () => {
 
 test('a missing bucket is empty, and reading does not create it', async () => {
   const store = new LocalStore(join(folder, 'absent'));
-  expect(await collect(store.list(''))).toEqual([]);
+  expect(await Array.fromAsync(store.list(''))).toEqual([]);
   expect(await store.stat('a/b')).toBeUndefined();
   await store.delete(['a/b']);
   await expect(stat(join(folder, 'absent'))).rejects.toThrow('ENOENT');
@@ -108,12 +107,12 @@ test('symbolic links in a bucket are not followed, whatever their target', async
   }
   expect(() => store.localPath('escape/secret')).toThrow(/symbolic link/);
   await expect(store.delete(['escape/secret'])).rejects.toMatchObject({ code: 'STORE_FAILED' });
-  await expect(collect(store.list('escape/'))).rejects.toMatchObject({ code: 'STORE_FAILED' });
+  await expect(Array.fromAsync(store.list('escape/'))).rejects.toMatchObject({ code: 'STORE_FAILED' });
   expect(await store.stat('real/link')).toBeUndefined();
   expect(store.localPath('real/link')).toBeUndefined();
   expect(store.localPath('real/none')).toBeUndefined();
   expect(store.localPath('real/file')).toBe(join(root, 'real/file'));
-  expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['real/file']);
+  expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['real/file']);
   expect(await readdir(outside)).toEqual(['secret']);
   await store.put('real/link', Buffer.from('mine'));
   expect((await readFile(join(outside, 'secret'))).toString()).toBe('secret');
@@ -125,7 +124,7 @@ test('the bucket itself may be a symbolic link', async () => {
   await symlink(join(folder, 'target'), join(folder, 'bucket-link'));
   const store = new LocalStore(join(folder, 'bucket-link'));
   await store.put('a/b', Buffer.from('x'));
-  expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['a/b']);
+  expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['a/b']);
 });
 
 test('files with invalid key names are not listed; old temporary files are swept, recent ones are kept', async () => {
@@ -136,7 +135,7 @@ test('files with invalid key names are not listed; old temporary files are swept
   await writeFile(join(root, 'a', `${TEMPORARY_PREFIX}2-young`), 'half');
   await writeFile(join(root, 'a/b/not a key.txt'), 'notes');
   await utimes(join(root, 'a/b', `${TEMPORARY_PREFIX}1-old`), 1000, 1000);
-  expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['a/b/object']);
+  expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['a/b/object']);
   expect(await store.sweepAbandoned('', { olderThanMs: 3_600_000, nowMs: Date.now() })).toBe(1);
   expect((await readdir(join(root, 'a'))).sort()).toEqual([`${TEMPORARY_PREFIX}2-young`, 'b']);
   expect((await readdir(join(root, 'a/b'))).sort()).toEqual(['not a key.txt', 'object']);

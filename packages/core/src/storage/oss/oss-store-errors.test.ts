@@ -2,7 +2,6 @@ import { createServer } from 'node:http';
 import { OssServer, type OssAccount } from '@etcd-ops/test-kit';
 import { freePorts } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { describeError, EtcdOpsError } from '../../base/errors.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { OssCredentialChain, type OssCredentials } from './oss-credentials.ts';
@@ -41,7 +40,7 @@ async function failuresOf(store: ObjectStore): Promise<EtcdOpsError[]> {
     store.put('a/b', Buffer.from('x')),
     store.get('a/b'),
     store.stat('a/b'),
-    collect(store.list('a/')),
+    Array.fromAsync(store.list('a/')),
     store.delete(['a/b']),
   ];
   const outcomes = await Promise.allSettled(requests);
@@ -144,7 +143,7 @@ it('a server that is not OSS', async () => {
   await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
   const { port } = other.address() as { port: number };
   const store = await open({ endpoint: `http://127.0.0.1:${port}` });
-  await expect(collect(store.list('a/'))).rejects.toMatchObject({ code: 'STORE_FAILED' });
+  await expect(Array.fromAsync(store.list('a/'))).rejects.toMatchObject({ code: 'STORE_FAILED' });
   await store.close();
   await new Promise((resolve) => other.close(resolve));
 });
@@ -224,7 +223,7 @@ it("puts the bucket's name before the host, and uses a proxy", async () => {
   const store = new RemoteStore(bucket, { prefix: '', partBytes: 5 * 1024 * 1024, partsInFlightMax: 3 });
   opened.push(store);
   await store.put('a/b', Buffer.from('x'));
-  expect((await collect(store.list('a/'))).map(({ key }) => key)).toEqual(['a/b']);
+  expect((await Array.fromAsync(store.list('a/'))).map(({ key }) => key)).toEqual(['a/b']);
   expect(server.seen.map(({ headers }) => headers['host'])).toEqual(
     server.seen.map(() => 'bak-bucket.oss-cn-hangzhou.aliyuncs.com'),
   );

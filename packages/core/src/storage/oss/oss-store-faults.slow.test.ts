@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { OssServer, type OssAccount, type OssFault } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { systemClock, type Clock } from '../../base/clock.ts';
 import { describeError } from '../../base/errors.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
@@ -181,14 +180,14 @@ describe('a single fault', () => {
   it('an interrupted download resumes where it broke off', async () => {
     bucket().write('large', body, { nowMs: Date.now() });
     for (let time = 0; time < 3; time++) server.faults.add({ operation: 'GetObject', effect: { kind: 'half-answer' } });
-    expect(Buffer.concat(await collect(store.stream('large'))).equals(body)).toBe(true);
+    expect(Buffer.concat(await Array.fromAsync(store.stream('large'))).equals(body)).toBe(true);
     expect(server.count('GetObject')).toBe(4);
   });
 
   it('an answer with a flipped bit is detected and never returned as complete', async () => {
     bucket().write('large', body, { nowMs: Date.now() });
     server.faults.add({ operation: 'GetObject', effect: { kind: 'damage-answer' } });
-    await expect(collect(store.stream('large'))).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
+    await expect(Array.fromAsync(store.stream('large'))).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
     server.faults.add({ operation: 'GetObject', effect: { kind: 'damage-answer' } });
     await expect(store.get('large')).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
     expect((await store.get('large')).equals(body)).toBe(true);

@@ -1,6 +1,5 @@
 import { FOREIGN_ANSWERS, OssServer, type OssAccount } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { RemoteStore } from '../remote/remote-store.ts';
 import { retryingBucket } from '../remote/retrying-bucket.ts';
@@ -47,7 +46,7 @@ const REQUESTS: Readonly<Record<string, () => Promise<unknown>>> = {
   PutObject: async () => await store.put('new', Buffer.from('x')),
   GetObject: async () => await store.get('there'),
   HeadObject: async () => await store.stat('there'),
-  ListObjectsV2: async () => await collect(store.list('')),
+  ListObjectsV2: async () => await Array.fromAsync(store.list('')),
   DeleteMultipleObjects: async () => await store.delete(['there']),
   InitiateMultipartUpload: upload,
   UploadPart: upload,
@@ -70,7 +69,7 @@ describe.each(Object.keys(REQUESTS))('%s', (operation) => {
       ),
     });
     server.faults.clear();
-    expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['there']);
+    expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['there']);
     await REQUESTS[operation]!();
   });
 

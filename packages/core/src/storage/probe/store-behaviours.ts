@@ -1,5 +1,4 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { collect } from '../../base/collect.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
 import { fetchAll } from '../../base/prefetch.ts';
@@ -126,10 +125,10 @@ async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undef
 
 async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
   // List the folder while it is empty. A store that caches listings will then wrongly return the empty listing again after the write.
-  await collect(store.list(folder, { signal }));
+  await Array.fromAsync(store.list(folder, { signal }));
   const key = keyOf('object');
   await store.put(key, randomBytes(77));
-  const [listed, ...others] = await collect(store.list(folder, { signal }));
+  const [listed, ...others] = await Array.fromAsync(store.list(folder, { signal }));
   if (listed?.key !== key || others.length > 0) {
     return no({ en: 'the listing did not show the object that was just written', zh: '列表中没有显示刚写入的对象' });
   }
@@ -148,7 +147,7 @@ async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<
     const until = new Date(lock.retainUntilMs).toISOString();
     return { answer: 'unknown', seen: { en: `new objects are locked until ${until}`, zh: `新对象被锁定到 ${until}` } };
   }
-  const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
+  const listed = (await Array.fromAsync(store.list(folder, { signal }))).map(({ key }) => key);
   for (const key of toDelete) {
     if (listed.includes(key) || (await store.stat(key)) !== undefined) {
       return no({ en: 'a deleted object was still there', zh: '已删除的对象仍然存在' });
@@ -165,7 +164,7 @@ async function listsInOrder({ store, folder, keyOf, signal }: Trial): Promise<Do
   for (const key of [...keys, keyOf('a-b/1')]) await store.put(key, randomBytes(1));
   const expected = keys.toSorted();
   const keysAfter = async (after: string | undefined): Promise<string> =>
-    (await collect(store.list(`${folder}a/`, { signal, ...(after !== undefined && { after }) })))
+    (await Array.fromAsync(store.list(`${folder}a/`, { signal, ...(after !== undefined && { after }) })))
       .map(({ key }) => key)
       .join();
   if ((await keysAfter(undefined)) !== expected.join()) {
@@ -185,7 +184,7 @@ async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<D
     readsAhead: REQUESTS_PARALLEL,
     signal,
   });
-  const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
+  const listed = (await Array.fromAsync(store.list(folder, { signal }))).map(({ key }) => key);
   if (listed.join() === keys.join()) return undefined;
   return no({
     en: `${listed.length} keys were listed for ${keys.length} objects`,
@@ -233,7 +232,7 @@ async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | u
       zh: '被覆盖或删除的对象没有留下版本',
     });
   }
-  const read = Buffer.concat(await collect(versions.stream(key, kept[0]!.versionId, { signal })));
+  const read = Buffer.concat(await Array.fromAsync(versions.stream(key, kept[0]!.versionId, { signal })));
   return read.equals(first)
     ? undefined
     : no({ en: 'the oldest version differs from the data written', zh: '最早的版本与写入的字节不同' });

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { outlastOutages } from '../common/outage-wait.ts';
 import { storeFailure } from '../common/store-failures.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
@@ -58,7 +57,7 @@ function distantStore(spec: Partial<S3StoreSpec> = {}) {
   const clock = { now: () => seen.nowMs, sleep: async (ms: number) => void (seen.nowMs += ms) };
   const store = remoteStoreOf(bucket, { provider: 'S3', bucket: 'far', ...spec }, { clock, firstAnswerMs: 2_000 });
   const isWhole = async (): Promise<boolean> =>
-    (await collect(store.stream('full')).then((chunks) => Buffer.concat(chunks))).equals(FULL);
+    (await Array.fromAsync(store.stream('full')).then((chunks) => Buffer.concat(chunks))).equals(FULL);
   return { bucket, store, link, seen, isWhole, readByte: () => store.get('full', { length: 1 }) };
 }
 
@@ -84,7 +83,7 @@ describe('a large object', () => {
   test('is read from the chosen version in every piece', async () => {
     const { bucket } = distantStore();
     const read = vi.spyOn(bucket, 'read');
-    await collect(readRange(bucket, 'full', { versionId: 'old', connectionsMax: 2, length: 3 * PIECE_BYTES }));
+    await Array.fromAsync(readRange(bucket, 'full', { versionId: 'old', connectionsMax: 2, length: 3 * PIECE_BYTES }));
     expect(read.mock.calls.map(([, , options]) => options?.versionId)).toEqual(['old', 'old', 'old', 'old']);
   });
 

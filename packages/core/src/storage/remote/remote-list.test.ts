@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { listFolders } from '../common/list-folders.ts';
 import type { ListOptions } from '../common/object-store.ts';
 import { listingCuts } from './listing-cuts.ts';
@@ -41,7 +40,7 @@ function bucketOf(names: readonly string[], { pageKeys, deaf = false, before }: 
 
 const ANYWHERE = { after: undefined, signal: undefined };
 const listed = async (bucket: RemoteBucket, prefix = '', after?: string): Promise<string[]> =>
-  (await collect(new SortedListings(bucket).list(prefix, { after, signal: undefined }))).map(({ key }) => key);
+  (await Array.fromAsync(new SortedListings(bucket).list(prefix, { after, signal: undefined }))).map(({ key }) => key);
 const numbered = (folder: string, numbers: readonly number[]): string[] =>
   numbers.map((number) => `${folder}/${String(number).padStart(8, '0')}-x`);
 const counted = (count: number): number[] => Array.from({ length: count }, (_, index) => index * 7 + 1);
@@ -102,7 +101,7 @@ test('a guess beyond the end of a folder does not list the next folder again', a
 test('an ignored folder costs one page, and hides nothing beside it', async () => {
   const { bucket, seen, sorted } = bucketOf([...FOLDERS, 'a/facts0', 'a/full/1', 'a/writer/1'], { pageKeys: 100 });
   const isIgnored = (key: string): boolean => /facts\/|witness\//.test(key);
-  const keys = (await collect(listKeys(bucket, 'a/', { ...ANYWHERE, isIgnored }))).map(({ key }) => key);
+  const keys = (await Array.fromAsync(listKeys(bucket, 'a/', { ...ANYWHERE, isIgnored }))).map(({ key }) => key);
   expect(keys.filter((key) => !isIgnored(key))).toEqual(sorted.filter((key) => !isIgnored(key)));
   expect(seen.names).toBeLessThan(1_200);
 });
@@ -135,7 +134,7 @@ test('a failing page far ahead fails the list', async () => {
 const storeOf = (bucket: RemoteBucket): RemoteStore =>
   new RemoteStore(bucket, { prefix: '', partBytes: 1, partsInFlightMax: 1 });
 const keysOf = async (store: RemoteStore, options?: ListOptions): Promise<string[]> =>
-  (await collect(store.list('', options))).map(({ key }) => key);
+  (await Array.fromAsync(store.list('', options))).map(({ key }) => key);
 
 /** Lists the names in the given order. Like rclone, it begins after a key only if that key exists. */
 function unsortedStore(names: readonly string[], pageKeys: number): RemoteStore {

@@ -1,5 +1,4 @@
 import { open, rm, type FileHandle } from 'node:fs/promises';
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix, isKey } from '../common/key-rules.ts';
 import { skipThroughFolders } from '../common/list-folders.ts';
@@ -121,7 +120,7 @@ export class RemoteStore implements ObjectStore {
   async get(key: string, options: ReadOptions & { bytesMax?: number } = {}): Promise<Buffer> {
     const fullKey = this.#checkedFullKey('Reading', key, options.signal);
     const bytesMax = options.bytesMax ?? GET_BYTES_MAX_DEFAULT;
-    return Buffer.concat(await collect(readRange(this.#bucket, fullKey, { ...options, bytesMax })));
+    return Buffer.concat(await Array.fromAsync(readRange(this.#bucket, fullKey, { ...options, bytesMax })));
   }
 
   async *stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {

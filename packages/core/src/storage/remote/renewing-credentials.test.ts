@@ -13,7 +13,6 @@ import {
   withoutRoot,
 } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { StoreSpec } from '../common/store-spec.ts';
 import { openStore } from '../open-store.ts';
@@ -110,7 +109,7 @@ describe("S3 with the SDK's chain", () => {
     expect(readFileSync(dir.file('asked'), 'utf8')).toBe('xx');
     issue(session('old'));
     await clock.sleep(1_000);
-    expect(await collect(store.list(''))).toEqual([]);
+    expect(await Array.fromAsync(store.list(''))).toEqual([]);
   });
 });
 
@@ -151,7 +150,7 @@ test.for(['ABS', 'GCS'] as const)('%s replaces a refused token, but not for each
   const store = await open({ provider, bucket: 'backups', endpoint: server.endpoint, caFile: issuer.caFile });
   const effect = { kind: 'refuse', status: 401, code: 'InvalidAuthenticationInfo' } as const;
   server.faults.add({ effect });
-  expect(await collect(store.list(''))).toEqual([]);
+  expect(await Array.fromAsync(store.list(''))).toEqual([]);
   expect(server.seen.map(({ headers }) => headers['authorization'])).toEqual(['Bearer token-1', 'Bearer token-2']);
   server.faults.add({ effect, times: Infinity });
   for (let n = 0; n < 3; n++) await expect(store.get('a')).rejects.toMatchObject(REFUSED);

@@ -1,5 +1,4 @@
 import { monotonicMs, type Clock } from '../../base/clock.ts';
-import { collect } from '../../base/collect.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { isRetriable, retry, type RetryOptions } from '../../base/retry.ts';
 import { currentOutageWait, OUTAGE_PHASE, OUTAGE_RETRIES } from '../common/outage-wait.ts';
@@ -147,6 +146,6 @@ async function hasContent(
 ): Promise<boolean> {
   const cancel = signal === undefined ? {} : { signal };
   // Reads one byte more, to detect a longer, different object.
-  const chunks = await collect(readRange(bucket, key, { ...cancel, offset: 0, length: body.length + 1 }));
+  const chunks = await Array.fromAsync(readRange(bucket, key, { ...cancel, offset: 0, length: body.length + 1 }));
   return Buffer.concat(chunks).equals(body);
 }

@@ -1,4 +1,3 @@
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { isKey } from '../common/key-rules.ts';
 import type { ObjectInfo } from '../common/object-store.ts';
@@ -34,7 +33,7 @@ export class SortedListings {
       try {
         const listing = listKeys(this.#bucket, prefix, options);
         // A caller that reads everything gets nothing until the whole listing has proved to be in order.
-        for await (const object of options.readsAll === true ? await collect(listing) : listing) {
+        for await (const object of options.readsAll === true ? await Array.fromAsync(listing) : listing) {
           yielded.last = object.key;
           if (isNeeded(object)) yielded.count++;
           yield object;

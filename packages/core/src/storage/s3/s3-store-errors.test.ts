@@ -5,7 +5,6 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { storeFailure } from '../common/store-failures.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
@@ -128,7 +127,7 @@ describe('errors are explained without a secret', () => {
       code: 'STORE_DENIED',
       message: expect.stringContaining('locked/a (AccessDenied)'),
     });
-    expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['a']);
+    expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['a']);
   });
 });
 
@@ -320,7 +319,7 @@ test('a truncated list without a token for the next page is refused, because pla
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
     const store = await fixture.open({ endpoint: `http://127.0.0.1:${port}` });
-    await expect(collect(store.list(''))).rejects.toMatchObject({ code: 'STORE_REFUSED' });
+    await expect(Array.fromAsync(store.list(''))).rejects.toMatchObject({ code: 'STORE_REFUSED' });
     await store.close?.();
   } finally {
     server.closeAllConnections();

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { useRealTimeouts, type ServerFaultEffect } from '@etcd-ops/test-kit';
 import { eventually } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import type { RequestName } from '../common/store-meter.ts';
 import { BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
@@ -132,7 +131,7 @@ describe('reading resumes where it broke off', () => {
       service.server.faults.add({ operation: 'ListObjectsV2', effect: { kind: 'half-answer' } });
       service.server.faults.add({ operation: 'ListObjectsV2', effect: BUSY });
     }
-    expect((await collect(store.list('list/'))).map(({ key }) => key)).toEqual(keys);
+    expect((await Array.fromAsync(store.list('list/'))).map(({ key }) => key)).toEqual(keys);
   });
 });
 
@@ -210,7 +209,7 @@ describe('an upload that cannot be finished', () => {
     service.server.faults.add({ operation: 'CompleteMultipartUpload', effect: refuse });
     service.server.faults.add({ operation: 'AbortMultipartUpload', effect: refuse });
     await expect(uploadLarge()).rejects.toMatchObject({ code: 'STORE_DENIED' });
-    expect(await collect(store.list(''))).toEqual([]);
+    expect(await Array.fromAsync(store.list(''))).toEqual([]);
     expect(service.server.bucket(BUCKET).uploads.size).toBe(1);
     const nowMs = Date.now();
     expect(await store.sweepAbandoned!('', { olderThanMs: 60_000, nowMs })).toBe(0);

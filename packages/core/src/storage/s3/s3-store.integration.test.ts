@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { eventually, missingBinary } from '@etcd-ops/local-servers';
 import { skipFor, findVersitygw, startVersitygw, type LocalS3Gateway } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
 import { openStore } from '../open-store.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
@@ -47,7 +46,7 @@ describe('a real S3 server', skipFor(reason), () => {
     await store.putFile('large', join(directory, 'body'));
     expect((await store.get('large')).equals(body)).toBe(true);
     await store.delete(['small', 'large']);
-    expect(await collect(store.list(''))).toEqual([]);
+    expect(await Array.fromAsync(store.list(''))).toEqual([]);
   });
 
   test('reports a wrong bucket and a wrong secret', async () => {
@@ -96,7 +95,7 @@ describe('an uploader killed in the middle of a large object', () => {
     paused.resolve();
     expect(told).toBe('');
     const store = await service.open();
-    expect(await collect(store.list(''))).toEqual([]);
+    expect(await Array.fromAsync(store.list(''))).toEqual([]);
     const nowMs = Date.now();
     expect(await store.sweepAbandoned!('prod/', { olderThanMs: 3_600_000, nowMs })).toBe(0);
     expect(await store.sweepAbandoned!('other/', { olderThanMs: 0, nowMs: nowMs + 60_000 })).toBe(0);

@@ -1,6 +1,5 @@
 import { missingMinio, skipFor, startMinio, type LocalMinio } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { openStore } from '../open-store.ts';
 import { describeLocks, describeVersions } from '../testing/versions-conformance.ts';
@@ -37,7 +36,7 @@ describe('MinIO', skipFor(missingMinio()), () => {
       const sizes = Array.from({ length: 12 }, (_, at) => at + 1);
       for (const bytes of sizes) await store.put(split, Buffer.alloc(bytes));
       await store.delete(keys);
-      const histories = await collect(store.versions!.list('many/'));
+      const histories = await Array.fromAsync(store.versions!.list('many/'));
       expect(histories.map(({ key }) => key)).toEqual(keys);
       expect(histories[497]!.versions.map(({ bytes }) => bytes)).toEqual([...sizes, 0]);
     },

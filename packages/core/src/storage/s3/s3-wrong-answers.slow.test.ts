@@ -1,6 +1,5 @@
 import { FOREIGN_ANSWERS } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 
@@ -36,7 +35,7 @@ const REQUESTS: Readonly<Record<string, () => Promise<unknown>>> = {
   PutObject: async () => await store.put('new', Buffer.from('x')),
   GetObject: async () => await store.get('there'),
   HeadObject: async () => await store.stat('there'),
-  ListObjectsV2: async () => await collect(store.list('')),
+  ListObjectsV2: async () => await Array.fromAsync(store.list('')),
   DeleteObjects: async () => await store.delete(['there']),
   CreateMultipartUpload: upload,
   UploadPart: upload,
@@ -61,7 +60,7 @@ describe.each(Object.keys(REQUESTS))('%s', (operation) => {
     expect(service.server.count(operation)).toBeGreaterThanOrEqual(3);
     expect(service.server.count(operation)).toBeLessThanOrEqual(operation === 'UploadPart' ? 6 : 3);
     service.server.faults.clear();
-    expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['there']);
+    expect((await Array.fromAsync(store.list(''))).map(({ key }) => key)).toEqual(['there']);
   });
 
   test('continues after one foreign answer among its own', async () => {

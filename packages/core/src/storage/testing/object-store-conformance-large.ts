@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 
 /** More than two parts of the smallest size, and not a multiple of it. */
@@ -46,7 +45,7 @@ function testStreams(store: () => ObjectStore): void {
       });
       expect(await store().stat('write/broken')).toBeUndefined();
     }
-    expect((await collect(store().list('write/'))).filter(({ key }) => key.includes('broken'))).toEqual([]);
+    expect((await Array.fromAsync(store().list('write/'))).filter(({ key }) => key.includes('broken'))).toEqual([]);
   });
 }
 
@@ -77,7 +76,7 @@ function testFiles(store: () => ObjectStore, scratch: () => string): void {
       const range = { offset, length: 10 };
       expect((await store().get('write/large', range)).equals(body.subarray(offset, offset + 10))).toBe(true);
     }
-    expect(Buffer.concat(await collect(store().stream('write/large'))).equals(body)).toBe(true);
+    expect(Buffer.concat(await Array.fromAsync(store().stream('write/large'))).equals(body)).toBe(true);
     expect((await store().stat('write/large'))!.bytes).toBe(LARGE_BYTES);
   });
 

@@ -3,7 +3,6 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import { tryBehaviour } from '../probe/probe-store.ts';
 import { STORE_BEHAVIOURS, type BehaviourName } from '../probe/store-behaviours.ts';
 import { testLargeObjects, testSweeping } from './object-store-conformance-large.ts';
@@ -61,7 +60,7 @@ function testBehaviours(store: () => ObjectStore): void {
     // A reader may stop in the middle of a listing.
     for await (const _ of store().list('probe/')) break;
     await store().delete(written.toReversed());
-    expect(await collect(store().list('probe/'))).toEqual([]);
+    expect(await Array.fromAsync(store().list('probe/'))).toEqual([]);
   });
 }
 
@@ -81,14 +80,14 @@ function testReading(store: () => ObjectStore, { statsFolders }: Deviations): vo
     ];
     for (const [range, expected] of ranges) {
       expect((await store().get('read/whole.bin', range)).equals(expected)).toBe(true);
-      expect(Buffer.concat(await collect(store().stream('read/whole.bin', range))).equals(expected)).toBe(true);
+      expect(Buffer.concat(await Array.fromAsync(store().stream('read/whole.bin', range))).equals(expected)).toBe(true);
     }
   });
 
   test('an object may be empty', async () => {
     await store().put('read/empty', Buffer.alloc(0));
     expect(await store().get('read/empty')).toHaveLength(0);
-    expect(await collect(store().stream('read/empty'))).toEqual([]);
+    expect(await Array.fromAsync(store().stream('read/empty'))).toEqual([]);
     expect(await store().stat('read/empty')).toMatchObject({ key: 'read/empty', bytes: 0 });
   });
 
@@ -96,7 +95,7 @@ function testReading(store: () => ObjectStore, { statsFolders }: Deviations): vo
     await store().put('read/there', Buffer.from('x'));
     for (const key of ['read/nothing', 'nowhere/at/all', 'read/there/below']) {
       await expect(store().get(key)).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
-      await expect(collect(store().stream(key))).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
+      await expect(Array.fromAsync(store().stream(key))).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
       expect(await store().stat(key)).toBeUndefined();
     }
     await store().delete(['read/nothing', 'nowhere/at/all', 'read/there/below']);
@@ -106,7 +105,7 @@ function testReading(store: () => ObjectStore, { statsFolders }: Deviations): vo
   test('the name of a folder cannot be read as an object', async () => {
     await store().put('read/there', Buffer.from('x'));
     await expect(store().get('read')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
-    await expect(collect(store().stream('read'))).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
+    await expect(Array.fromAsync(store().stream('read'))).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
     expect((await store().stat('read'))?.bytes).toBe(statsFolders === true ? 0 : undefined);
   });
 
@@ -123,15 +122,17 @@ function testReading(store: () => ObjectStore, { statsFolders }: Deviations): vo
     expect(found).toMatchObject({ key: 'read/stat', bytes: 77 });
     expect(found!.modifiedAtMs).toBeGreaterThan(before - 60_000);
     expect(found!.modifiedAtMs).toBeLessThan(Date.now() + 60_000);
-    expect((await collect(store().list('read/'))).find(({ key }) => key === 'read/stat')).toEqual(found);
+    expect((await Array.fromAsync(store().list('read/'))).find(({ key }) => key === 'read/stat')).toEqual(found);
   });
 
   test('a cancelled call gives CANCELLED and writes nothing', async () => {
     const signal = AbortSignal.abort();
     await store().put('read/cancel', Buffer.from('x'));
     await expect(store().get('read/cancel', { signal })).rejects.toMatchObject({ code: 'CANCELLED' });
-    await expect(collect(store().stream('read/cancel', { signal }))).rejects.toMatchObject({ code: 'CANCELLED' });
-    await expect(collect(store().list('read/', { signal }))).rejects.toMatchObject({ code: 'CANCELLED' });
+    await expect(Array.fromAsync(store().stream('read/cancel', { signal }))).rejects.toMatchObject({
+      code: 'CANCELLED',
+    });
+    await expect(Array.fromAsync(store().list('read/', { signal }))).rejects.toMatchObject({ code: 'CANCELLED' });
     await expect(store().put('read/cancelled', Buffer.from('x'), { signal })).rejects.toMatchObject({
       code: 'CANCELLED',
     });
@@ -187,7 +188,7 @@ function testWriting(store: () => ObjectStore, scratch: () => string): void {
   test('delete removes the given keys and no others', async () => {
     for (const key of ['delete/a', 'delete/b', 'delete/c/d']) await store().put(key, Buffer.from(key));
     await store().delete(['delete/a', 'delete/c/d', 'delete/zzz']);
-    expect((await collect(store().list('delete/'))).map(({ key }) => key)).toEqual(['delete/b']);
+    expect((await Array.fromAsync(store().list('delete/'))).map(({ key }) => key)).toEqual(['delete/b']);
     expect(await store().put('delete/a', Buffer.from('again'), { ifAbsent: true })).toBe('created');
   });
 }
@@ -211,7 +212,7 @@ function testListing(store: () => ObjectStore): void {
     // On stores without folders, `a/b` can be an object while `a` is one too; a file system cannot hold both.
     const possible = keys.filter((key) => !['list/a', 'list/a/b'].includes(key));
     for (const key of possible) await store().put(key, Buffer.from(key));
-    const found = await collect(store().list('list/'));
+    const found = await Array.fromAsync(store().list('list/'));
     expect(found.map(({ key }) => key)).toEqual([...possible].sort((a, b) => Buffer.from(a).compare(Buffer.from(b))));
     expect(found.map(({ bytes }) => bytes)).toEqual(found.map(({ key }) => key.length));
     for (const [index, after] of found.entries()) {
@@ -226,12 +227,12 @@ function testListing(store: () => ObjectStore): void {
   test('a prefix is a folder: prod does not include prod-2', async () => {
     await store().put('prod/x', Buffer.from('1'));
     await store().put('prod-2/x', Buffer.from('2'));
-    expect((await collect(store().list('prod/'))).map(({ key }) => key)).toEqual(['prod/x']);
+    expect((await Array.fromAsync(store().list('prod/'))).map(({ key }) => key)).toEqual(['prod/x']);
     for (const prefix of ['prod', '/', 'prod//', '../', 'prod/../', '/prod/']) {
-      await expect(collect(store().list(prefix))).rejects.toMatchObject({ code: 'STORE_KEY_INVALID' });
+      await expect(Array.fromAsync(store().list(prefix))).rejects.toMatchObject({ code: 'STORE_KEY_INVALID' });
     }
-    expect(await collect(store().list('absent/'))).toEqual([]);
-    const all = await collect(store().list(''));
+    expect(await Array.fromAsync(store().list('absent/'))).toEqual([]);
+    const all = await Array.fromAsync(store().list(''));
     expect(all.filter(({ key }) => key.startsWith('prod')).map(({ key }) => key)).toEqual(['prod-2/x', 'prod/x']);
   });
 }
@@ -272,7 +273,7 @@ function testKeys(store: () => ObjectStore): void {
       await expect(store().put(key, Buffer.from('x'))).rejects.toEqual(refused);
       await expect(store().putFile(key, '/dev/null')).rejects.toEqual(refused);
       await expect(store().get(key)).rejects.toEqual(refused);
-      await expect(collect(store().stream(key))).rejects.toEqual(refused);
+      await expect(Array.fromAsync(store().stream(key))).rejects.toEqual(refused);
       await expect(store().stat(key)).rejects.toEqual(refused);
       await expect(store().delete([key])).rejects.toEqual(refused);
     }
@@ -280,5 +281,5 @@ function testKeys(store: () => ObjectStore): void {
 }
 
 async function keysAfter(store: ObjectStore, prefix: string, after: string): Promise<string[]> {
-  return (await collect<ObjectInfo>(store.list(prefix, { after }))).map(({ key }) => key);
+  return (await Array.fromAsync<ObjectInfo>(store.list(prefix, { after }))).map(({ key }) => key);
 }

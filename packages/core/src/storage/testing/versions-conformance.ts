@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { collect } from '../../base/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { currentVersion, versionAt, type ObjectVersion } from '../common/object-versions.ts';
 import { Semaphore } from '../../base/semaphore.ts';
@@ -32,7 +31,7 @@ const contents = (versions: readonly ObjectVersion[]): ObjectVersion[] =>
   versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
 
 async function read(store: ObjectStore, key: string, { versionId }: ObjectVersion, range = {}): Promise<Buffer> {
-  return Buffer.concat(await collect(store.versions!.stream(key, versionId, range)));
+  return Buffer.concat(await Array.fromAsync(store.versions!.stream(key, versionId, range)));
 }
 
 function testHistories(store: () => ObjectStore, { deletions }: VersionsUnderTest): void {
@@ -61,8 +60,8 @@ function testHistories(store: () => ObjectStore, { deletions }: VersionsUnderTes
     const body = randomBytes(500);
     await store().put('deleted/a', body);
     await store().delete(['deleted/a']);
-    expect(await collect(store().list('deleted/'))).toEqual([]);
-    const [history, ...others] = await collect(store().versions!.list('deleted/'));
+    expect(await Array.fromAsync(store().list('deleted/'))).toEqual([]);
+    const [history, ...others] = await Array.fromAsync(store().versions!.list('deleted/'));
     expect(others).toEqual([]);
     const { key, versions } = history!;
     expect(key).toBe('deleted/a');
@@ -101,7 +100,7 @@ function testHistories(store: () => ObjectStore, { deletions }: VersionsUnderTes
   test('a key that never existed has no versions, also where a longer key begins with it', async () => {
     await store().put('never/ab', Buffer.from('x'));
     expect(await store().versions!.ofKey('never/a')).toEqual([]);
-    expect(await collect(store().versions!.list('nev/'))).toEqual([]);
+    expect(await Array.fromAsync(store().versions!.list('nev/'))).toEqual([]);
   });
 }
 
@@ -122,13 +121,13 @@ function testPages(store: () => ObjectStore, pageVersions: number): void {
       };
       await Promise.all([...writeSingles, writeMany()]);
       await store().delete(single.slice(0, pageVersions / 2));
-      const histories = await collect(store().versions!.list('pages/'));
+      const histories = await Array.fromAsync(store().versions!.list('pages/'));
       expect(histories.map(({ key }) => key)).toEqual([...single, 'pages/many'].toSorted());
       const many = histories.find(({ key }) => key === 'pages/many')!;
       expect(many.versions.map(({ bytes }) => bytes)).toEqual(sizes);
       expect(histories.flatMap(({ versions }) => contents(versions))).toHaveLength(single.length + sizes.length);
       const current = histories.filter(({ versions }) => currentVersion(versions) !== undefined).map(({ key }) => key);
-      expect(current).toEqual((await collect(store().list('pages/'))).map(({ key }) => key));
+      expect(current).toEqual((await Array.fromAsync(store().list('pages/'))).map(({ key }) => key));
     },
   );
 }
