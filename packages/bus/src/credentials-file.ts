@@ -6,7 +6,7 @@ import {
   usernamePasswordAuthenticator,
   type Authenticator,
 } from 'nats';
-import { decodeLines, decodePassword, EtcdOpsError, NotTextError } from '@etcd-ops/core';
+import { decodeCommentedLines, decodePassword, decodeToken, EtcdOpsError, NotTextError } from '@etcd-ops/core';
 
 /**
  * Authenticates with a credentials file, which is read again at each connection. An expired JWT or a replaced key therefore needs no
@@ -15,7 +15,7 @@ import { decodeLines, decodePassword, EtcdOpsError, NotTextError } from '@etcd-o
  */
 export function credentialsFileAuthenticator(path: string): Authenticator {
   return reloadingAuthenticator(path, (bytes) => {
-    const authenticate = credsAuthenticator(new TextEncoder().encode(decodeLines(bytes)));
+    const authenticate = credsAuthenticator(new TextEncoder().encode(decodeCommentedLines(bytes)));
     // Validate the JWT and the nkey seed now. If the file is missing either, the login would otherwise fail later without an explanation.
     authenticate('');
     return authenticate;
@@ -47,7 +47,7 @@ export function tokenFileAuthenticator(path: string, onSecret?: OnSecret): Authe
 }
 
 function decodeSecretLine(bytes: Uint8Array, onSecret: OnSecret | undefined): string {
-  return registerSecret(decodeLines(bytes).trim(), onSecret);
+  return registerSecret(decodeToken(bytes), onSecret);
 }
 
 function registerSecret(secret: string, onSecret: OnSecret | undefined): string {
@@ -62,19 +62,15 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
     try {
       return parse(readFileSync(path));
     } catch (cause) {
+      const file = { en: `The NATS credentials file ${path}`, zh: `NATS 凭证文件 ${path}` };
+      if (cause instanceof NotTextError) throw cause.inFile(file);
       const isUnreadable = cause instanceof Error && 'syscall' in cause;
-      const problem =
-        cause instanceof NotTextError
-          ? { en: `, line ${cause.line}: ${cause.message}`, zh: `第 ${cause.line} 行：${cause.reason.zh}` }
-          : isUnreadable
-            ? { en: ' cannot be read', zh: '无法读取' }
-            : { en: ' contains no credentials', zh: '中没有凭证' };
+      const problem = isUnreadable
+        ? { en: 'cannot be read', zh: '无法读取' }
+        : { en: 'contains no credentials', zh: '中没有凭证' };
       // Do not pass on the NATS library's message, because it would quote the secret contents of the file.
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: {
-          en: `The NATS credentials file ${path}${problem.en}`,
-          zh: `NATS 凭证文件 ${path} ${problem.zh}`,
-        },
+        message: { en: `${file.en} ${problem.en}`, zh: `${file.zh} ${problem.zh}` },
         ...(isUnreadable ? { cause } : {}),
       });
     }

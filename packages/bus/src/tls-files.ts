@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { ConnectionOptions } from 'nats';
-import { EtcdOpsError, NotTextError, readPem, UnusablePemError, type PemUse } from '@etcd-ops/core';
+import { EtcdOpsError, readPem, UnusablePemError, type PemUse } from '@etcd-ops/core';
 
 export interface BusTlsFiles {
   caFile?: string;
@@ -72,7 +72,7 @@ function readTlsFile(path: string | undefined, use: PemUse): string | undefined 
   try {
     return readPem(readFileSync(path), use);
   } catch (cause) {
-    const isUnusable = cause instanceof UnusablePemError || cause instanceof NotTextError;
+    const isUnusable = cause instanceof UnusablePemError;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: isUnusable
         ? {

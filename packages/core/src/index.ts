@@ -34,7 +34,19 @@ export { readPem, UnusablePemError, type PemUse } from './base/pem.ts';
 export { plainValue, readValue, type ValueForm } from './base/plain-value.ts';
 export { renameDurably, syncDirectory, writeFileAtomic } from './base/atomic-file.ts';
 export { findLockHolder, holdLock } from './operations/ensure/file-locks.ts';
-export { decodeLines, decodePassword, NotTextError, readBounded, TEXT_REMEDY } from './base/text-file.ts';
+export {
+  decodeCommentedLines,
+  decodeLines,
+  decodePassword,
+  decodeText,
+  decodeToken,
+  isUndecodable,
+  NotTextError,
+  readBounded,
+  requireDecoded,
+  TEXT_REMEDY,
+  undecodableReason,
+} from './base/text-file.ts';
 export { BoltFile } from './formats/bolt/bolt-file.ts';
 export { BoltWriter } from './formats/bolt/bolt-writer.ts';
 export { checkBoltFile } from './formats/bolt/check.ts';

@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { request as requestHttp, type IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { ResponseTimer } from '@etcd-ops/core';
 import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
 import { serverNameOf } from './grpc/open-socket.ts';
+import { readTlsFiles } from './grpc/tls-files.ts';
 
 const TIMEOUT_MS = 5_000;
 /** Maximum size of a response. etcd's metrics are about 100 kB. */
@@ -24,9 +24,6 @@ export async function getFromEtcd<Answer>(
   read: (answer: IncomingMessage) => Promise<Answer> | Answer,
 ): Promise<Answer> {
   const { target, secure, socketPath } = parseEndpoint(endpoint, tls);
-  const file = async (name: string | undefined): Promise<Buffer | undefined> =>
-    name === undefined ? undefined : await readFile(name);
-  const [ca, cert, key] = await Promise.all([file(tls?.caFile), file(tls?.certFile), file(tls?.keyFile)]);
   const options = {
     method: 'GET',
     socketPath,
@@ -34,7 +31,11 @@ export async function getFromEtcd<Answer>(
     headers: body === undefined ? {} : { 'content-length': Buffer.byteLength(body) },
     agent: false as const,
     ...(secure
-      ? { ca, cert, key, ...serverNameOf({ target }), rejectUnauthorized: tls?.insecureSkipVerify !== true }
+      ? {
+          ...readTlsFiles(tls ?? {}),
+          ...serverNameOf({ target }),
+          rejectUnauthorized: tls?.insecureSkipVerify !== true,
+        }
       : {}),
   };
   const request = secure ? requestHttps : requestHttp;

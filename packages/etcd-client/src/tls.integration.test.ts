@@ -1,5 +1,5 @@
 import dns from 'node:dns';
-import { copyFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test, vi, type TestContext } from 'vitest';
 import { createAuthority, etcdVersions, eventually, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
@@ -36,6 +36,19 @@ test('a name with a final dot works on each kind of connection', async (context)
   await eventually(() => rows.rows.size === 1);
   watch.cancel();
   expect(await getFromEtcd({ endpoint, tls, path: '/version', timeoutMs: 60_000 }, bodyOf)).toContain('etcdserver');
+});
+
+test("etcd's HTTP pages are read with certificates in UTF-16", async (context) => {
+  skipWithout(context);
+  await using dir = tempDir();
+  const good = createAuthority(dir.path, 'good').issue('member');
+  await using etcd = await startEtcd({ tls: { ...good, clientCertAuth: true } });
+  const tls = { caFile: dir.file('ca.txt'), certFile: dir.file('cert.txt'), keyFile: dir.file('key.txt') };
+  for (const name of ['caFile', 'certFile', 'keyFile'] as const) {
+    await writeFile(tls[name], `\uFEFF${await readFile(good[name], 'utf8')}`, 'utf16le');
+  }
+  const request = { endpoint: etcd.endpoint, tls, path: '/version', timeoutMs: 60_000 };
+  expect(await getFromEtcd(request, bodyOf)).toContain('etcdserver');
 });
 
 describe.each(etcdVersions())('TLS of etcd %s', (version) => {

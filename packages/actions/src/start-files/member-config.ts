@@ -1,6 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { decodeLines } from '@etcd-ops/core';
+import {
+  decodeLines,
+  isUndecodable,
+  NotTextError,
+  requireDecoded,
+  TEXT_REMEDY,
+  undecodableReason,
+} from '@etcd-ops/core';
 import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { reasonText, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { durationText, ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
@@ -37,8 +44,7 @@ const ARGUMENT_VARIABLES = ['DAEMON_ARGS', 'ETCD_ARGS', 'ETCD_OPTS'];
  * @throws UsageError naming the file and the cause.
  */
 export function readMemberConfig(path: string): MemberConfig {
-  const text = readText(path);
-  const config = parseMemberConfig(text);
+  const { text, config } = readDecoded(path);
   if (config === undefined) {
     const [fault] = readYaml(text, YAML_OPTIONS).faults;
     if (fault === undefined) throw refused(path, { en: 'contains no etcd settings', zh: '中没有 etcd 的设置' });
@@ -75,8 +81,8 @@ export function parseMemberConfig(text: string): MemberConfig | undefined {
     const flags = flagsOfFile(document);
     if ([...flags.keys()].some(isSetting)) return { form: 'configuration', flags };
   }
-  // The text is not etcd's YAML, so try it as an environment file, with continued lines joined.
-  const flags = flagsOfVariables(parseEnv(text.replaceAll(/\\\r?\n/g, ' ')));
+  // The text is not etcd's YAML, so try it as an environment file, with continued lines joined. A comment is never continued.
+  const flags = flagsOfVariables(parseEnv(text.replaceAll(/\\(?<!^[ \t]*#.*)\r?\n/gm, ' ')));
   // Debian's default environment file contains only comments.
   const isEnvironment = [...flags.keys()].some(isSetting) || (document === null && /\bETCD_NAME=/.test(text));
   return isEnvironment ? { form: 'environment', flags } : undefined;
@@ -165,12 +171,32 @@ export function flagsOfWords(words: readonly string[]): Map<string, string> {
   return flags;
 }
 
-function readText(path: string): string {
+/** Reads and parses the file, in which only comments may be undecodable. */
+function readDecoded(path: string): { text: string; config: MemberConfig | undefined } {
+  const file = { en: `--member-config ${path}`, zh: `--member-config ${path}` };
+  try {
+    const text = decodeLines(readBytes(path));
+    const config = parseMemberConfig(text);
+    const [name] = [...(config?.flags ?? [])].find(([, value]) => isUndecodable(value)) ?? [];
+    if (name !== undefined) {
+      const { en, zh } = undecodableReason(name);
+      throw new UsageError([{ message: { en: `${file.en}: ${en}`, zh: `${file.zh}：${zh}` }, remedy: TEXT_REMEDY }]);
+    }
+    // A setting with an undecodable name would be lost. systemd's comments may also begin with a semicolon.
+    requireDecoded(text.replaceAll(/(?:^;|(?<!\S)#)[^\n]*/gm, ''));
+    return { text, config };
+  } catch (error) {
+    if (!(error instanceof NotTextError)) throw error;
+    throw new UsageError([{ message: error.describe(file), remedy: error.remedy }]);
+  }
+}
+
+function readBytes(path: string): Buffer {
   let problem: LocalizedText;
   try {
     const stats = statSync(path);
     // Accept only a regular file. It is read both before and after the cluster is changed, and a pipe can be read only once.
-    if (stats.isFile() && stats.size <= FILE_BYTES_MAX) return decodeLines(readFileSync(path));
+    if (stats.isFile() && stats.size <= FILE_BYTES_MAX) return readFileSync(path);
     problem = { en: 'is not a regular file, or is larger than 1 MiB', zh: '不是普通文件，或超过 1 MiB' };
   } catch (error) {
     const reason = reasonText(error);

@@ -1,9 +1,11 @@
 import type { Notification } from '@etcd-ops/bus';
 import {
-  decodeLines,
+  decodeCommentedLines,
+  decodeToken,
   EtcdOpsError,
   monotonicMs,
   proxiedFetch,
+  NotTextError,
   readBounded,
   readValue,
   responseTimeout,
@@ -195,11 +197,12 @@ export async function readWebhook({
 }: WebhookSettings): Promise<LoadedWebhook> {
   const url = await readAddress(address);
   const headers = new Headers(
-    headersFile === undefined ? {} : parseHeaders(await readSettingsFile(headersFile), headersFile),
+    headersFile === undefined ? {} : parseHeaders(await readSettingsFile(headersFile, decodeToken), headersFile),
   );
   headers.set('content-type', 'application/json');
   const formatName = format ?? chatFormatOf(url) ?? (isPagerDuty(url) ? 'pagerduty' : 'json');
-  const secret = secretFile === undefined ? undefined : readValue(await readSettingsFile(secretFile), 'word');
+  const secret =
+    secretFile === undefined ? undefined : readValue(await readSettingsFile(secretFile, decodeToken), 'word');
   if (secret === '') throw configError({ en: `${secretFile} contains no secret`, zh: `${secretFile} 中没有密钥` });
   if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(formatName)) {
     throw configError({
@@ -217,7 +220,9 @@ export async function readWebhook({
 }
 
 export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' | 'urlFile'>): Promise<URL> {
-  return url === undefined ? parseUrlFile(await readSettingsFile(urlFile!), urlFile!) : new URL(url);
+  return url === undefined
+    ? parseUrlFile(await readSettingsFile(urlFile!, decodeCommentedLines), urlFile!)
+    : new URL(url);
 }
 
 function parseHeaders(text: string, path: string): [string, string][] {
@@ -238,10 +243,13 @@ function parseHeaders(text: string, path: string): [string, string][] {
   });
 }
 
-async function readSettingsFile(path: string): Promise<string> {
+async function readSettingsFile(path: string, decode: (bytes: Uint8Array) => string): Promise<string> {
   try {
-    return decodeLines(await readBounded(path, FILE_BYTES_MAX));
+    return decode(await readBounded(path, FILE_BYTES_MAX));
   } catch (cause) {
+    if (cause instanceof NotTextError) {
+      throw cause.inFile({ en: `The file ${path} in the notification settings`, zh: `通知设置的文件 ${path}` });
+    }
     throw configError(
       { en: `The file ${path} in the notification settings cannot be read`, zh: `无法读取通知设置的文件 ${path}` },
       cause,

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { encodeClusterName } from '@etcd-ops/core';
 import { flagName } from '../options/define-command.ts';
+import { readLines } from '../settings/read-lines.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { OFFSITE_KEYS } from '../options/offsite-options.ts';
@@ -53,7 +54,7 @@ export function leaveFormerCluster(
     formerKeyFile,
     [formerKeyFile, keyFile]
       .filter(existsSync)
-      .map((path) => readFileSync(path, 'utf8'))
+      .map((path) => readLines(path))
       .join('\n'),
   );
   draft.hasNewKeyFile = true;

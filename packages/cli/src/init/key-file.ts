@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { CONFIRMED_COMMENT, decodeLines, Identities } from '@etcd-ops/core';
+import { existsSync } from 'node:fs';
+import { CONFIRMED_COMMENT, decodeCommentedLines, Identities } from '@etcd-ops/core';
 import { endorse, findEndorsements, type HostSecrets } from '../store/host-secrets.ts';
+import { readLines } from '../settings/read-lines.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 export interface KeyFileUpdate {
@@ -30,7 +31,8 @@ export async function updateKeyFile(
   const files = draft.values.get('identityFile') ?? [];
   const keyLines = added.flatMap((key) => key?.keyFileText().split('\n') ?? []).filter(Boolean);
   if (keyLines.length === 0 && !files.includes(path)) return;
-  const existingLines = existsSync(path) && !draft.hasNewKeyFile ? decodeLines(readFileSync(path)).split('\n') : [];
+  const existingLines =
+    existsSync(path) && !draft.hasNewKeyFile ? readLines(path, decodeCommentedLines).split('\n') : [];
   // The comment that lists the confirmed recipients is dropped here, and written anew below.
   const lines = [...existingLines, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
   const ownIdentities = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });

@@ -1,10 +1,11 @@
-import { chownSync, existsSync, readFileSync } from 'node:fs';
+import { chownSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseAssignments } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError, makeDirectories, spawnChildSync, tryParseJson, writeFileAtomic } from '@etcd-ops/core';
 import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { variablesOf } from '../options/resolve-options.ts';
+import { readLines } from '../settings/read-lines.ts';
 import { readVariables } from '../settings/read-variables.ts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { SettingTexts, SettingsDraft } from './settings-draft.ts';
@@ -85,9 +86,7 @@ export async function configureService(
   { folder, copy }: Record<'folder' | 'copy', string | undefined>,
 ): Promise<void> {
   const settingVariables = new Set(flagsOf(DAEMON_COMMAND).flatMap(variablesOf));
-  const existingText = existsSync(VARIABLES_FILE)
-    ? readFileSync(VARIABLES_FILE, 'utf8').replace(configPointer(config), '')
-    : '';
+  const existingText = existsSync(VARIABLES_FILE) ? readLines(VARIABLES_FILE).replace(configPointer(config), '') : '';
   // Comment out the variables that the configuration file or the new variables replace.
   const commentedOut = existingText.replaceAll(/^[ \t]*(\w+)[ \t]*=/gm, (line, name: string) =>
     settingVariables.has(name) || variables.has(name.toUpperCase()) ? `#${line}` : line,

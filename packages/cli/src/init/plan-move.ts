@@ -1,11 +1,12 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readConnectionFile } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { decodeText, EtcdOpsError } from '@etcd-ops/core';
 import { findStateDir } from '@etcd-ops/daemon';
 import { shellLine } from '@etcd-ops/texts';
 import { flagName } from '../options/define-command.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import { CONNECTION_KEY } from '../store/store-spec.ts';
+import { readLines } from '../settings/read-lines.ts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
@@ -82,7 +83,7 @@ function reachingFlags(draft: SettingsDraft): string[] {
 /** Returns the settings of the old store. If this run overwrites its credentials file, the old credentials are saved in a separate file. */
 function keepFormerCredentials({ earlier, secrets }: SettingsDraft): SettingTexts {
   const [path = ''] = earlier.get('storeCredentialsFile') ?? [];
-  const text = secrets.has(path) && existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  const text = secrets.has(path) && existsSync(path) ? readLines(path, decodeText) : undefined;
   if (text === undefined || text === secrets.get(path)) return earlier;
   secrets.set(`${path}.former`, text);
   return new Map([...earlier, ['storeCredentialsFile', [`${path}.former`]]]);

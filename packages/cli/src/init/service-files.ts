@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeLines, spawnChildSync } from '@etcd-ops/core';
+import { spawnChildSync } from '@etcd-ops/core';
 import { DAEMON_COMMAND } from '../daemon/snapshot-flags.ts';
 import { CA_VARIABLES } from '../store/store-env.ts';
+import { readLines } from '../settings/read-lines.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /**
@@ -53,7 +54,8 @@ export function planCopies(
     const copyPath = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
     for (const name of names) {
       const [original, copy] = [join(path, name), join(copyPath, name)];
-      draft.secrets.set(copy, decodeLines(readFileSync(original)));
+      // An undecodable byte is copied as U+FFFD, which the reader of the copy also refuses in a value.
+      draft.secrets.set(copy, readLines(original));
       // Only the files in `copies` are refreshed later (see `HIDDEN`).
       if (!HIDDEN.test(original)) copies.push({ original, copy });
     }

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, parse, relative } from 'node:path';
-import { decodeLines } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { DAEMON_COMMAND, type SnapshotOptions } from '../daemon/snapshot-flags.ts';
 import { flagName } from '../options/define-command.ts';
+import { readLines } from '../settings/read-lines.ts';
 import { resolveDaemonOptions } from '../settings/saved-settings.ts';
 
 export type SettingKey = keyof SnapshotOptions;
@@ -108,7 +108,7 @@ export class SettingsDraft {
   /** Returns the content of the file that a setting points to. */
   readSecret(key: SettingKey): string | undefined {
     const path = this.get(key);
-    return path && (this.secrets.get(path) ?? decodeLines(readFileSync(path)));
+    return path && (this.secrets.get(path) ?? readLines(path));
   }
 
   /** Returns the names of the existing settings and secrets that saving this draft would overwrite or remove. */

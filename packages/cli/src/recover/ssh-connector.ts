@@ -1,4 +1,5 @@
 import { createConnector, type HostsContext } from '@etcd-ops/actions/hosts';
+import { decodeLines, requireDecoded } from '@etcd-ops/core';
 import { readSettingsText } from '@etcd-ops/service-kit/settings-files';
 import { ownText } from '@etcd-ops/texts';
 import type { SshOptions } from '../options/ssh-options.ts';
@@ -24,6 +25,8 @@ async function readPassword(path: string): Promise<string> {
     en: 'Check the file given with --sudo-password-file.',
     zh: '请检查 --sudo-password-file 指定的文件。',
   };
-  const text = await readSettingsText(path, { code: 'USAGE', bytesMax: PASSWORD_BYTES_MAX, remedy });
+  // A password may begin with `#`, so no line is a comment.
+  const decode = (bytes: Uint8Array): string => requireDecoded(decodeLines(bytes));
+  const text = await readSettingsText(path, { code: 'USAGE', bytesMax: PASSWORD_BYTES_MAX, remedy, decode });
   return text.split(/[\r\n]+/).find(Boolean) ?? '';
 }

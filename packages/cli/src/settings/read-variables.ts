@@ -1,12 +1,26 @@
-import { readFileSync } from 'node:fs';
-import { parseEnvironmentFile } from '@etcd-ops/core';
+import { EtcdOpsError, isUndecodable, parseEnvironmentFile, TEXT_REMEDY, undecodableReason } from '@etcd-ops/core';
+import { readLines } from './read-lines.ts';
 
-/** Reads the environment variables from a systemd EnvironmentFile. A missing file counts as empty. */
+/**
+ * Reads the environment variables from a systemd EnvironmentFile. A missing file counts as empty.
+ * @throws EtcdOpsError CONFIG_INVALID naming a variable whose value is undecodable.
+ */
 export function readVariables(path: string): Record<string, string> {
+  const variables = parseEnvironmentFile(readOrEmpty(path));
+  const [name] = variables.find(([, value]) => isUndecodable(value)) ?? [];
+  if (name === undefined) return Object.fromEntries(variables);
+  const { en, zh } = undecodableReason(name);
+  throw new EtcdOpsError('CONFIG_INVALID', {
+    message: { en: `In ${path}, ${en}`, zh: `${path} 中 ${zh}` },
+    remedy: TEXT_REMEDY,
+  });
+}
+
+function readOrEmpty(path: string): string {
   try {
-    return Object.fromEntries(parseEnvironmentFile(readFileSync(path, 'utf8')));
+    return readLines(path);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return '';
     throw error;
   }
 }

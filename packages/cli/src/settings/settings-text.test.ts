@@ -23,11 +23,15 @@ test('comments may be in any code page', async () => {
 });
 
 test.each([
-  ['# Z\xFCrich\ncluster-name: Jos\xE9\n', 2],
-  ['cluster-name: "a # Jos\xE9"\n', 1],
-  ['cluster-name: |\n  a\n  # Jos\xE9\n', 3],
-])('a code page in a value is refused with its line: %j', async (text, line) => {
-  await expect(read(Buffer.from(text, 'latin1'))).rejects.toThrow(`settings.yaml, line ${line}: it is neither valid`);
+  ['# Z\xFCrich\ncluster-name: Jos\xE9\n', 'line 2: the value of cluster-name'],
+  ['cluster-name: "a # Jos\xE9"\n', 'line 1: the value of cluster-name'],
+  ['cluster-name: |\n  a\n  # Jos\xE9\n', 'line 3: the value of cluster-name'],
+  ['snapshot:\n  endpoints:\n    - a\n    - Jos\xE9\n', 'line 4: the value of snapshot.endpoints'],
+  ['bucket: /b\nJos\xE9: a\n', 'line 2: it'],
+  ['bucket: &\xE9 /b\ncluster-name: Jos\xE9\n', 'line 1: it'],
+  ['etcd-password: top: secr\xE9t\n', 'line 1: it'],
+])('a code page outside comments is refused: %j', async (text, where) => {
+  await expect(read(Buffer.from(text, 'latin1'))).rejects.toThrow(`settings.yaml, ${where} is neither valid`);
 });
 
 test('an empty device means that no file is wanted', async () => {

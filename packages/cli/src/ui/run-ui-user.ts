@@ -1,5 +1,6 @@
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
+import { decodePassword, NotTextError } from '@etcd-ops/core';
 import { connectBus, ensureConsoleTopology, inboxPrefix } from '@etcd-ops/bus';
 import {
   BusUsers,
@@ -147,7 +148,7 @@ async function askPassword(user: string): Promise<string> {
   const { stdin } = process;
   const password = stdin.isTTY
     ? await askHidden(ownText({ en: `Password for ${user}: `, zh: `${user} 的密码：` }))
-    : (await text(stdin)).replace(/^\uFEFF/, '').replace(/\r?\n$/, '');
+    : await readPipedPassword();
   if (stdin.isTTY && password !== (await askHidden(ownText({ en: 'Again: ', zh: '请再输入一次：' })))) {
     throw new UsageError([{ message: { en: 'The two passwords differ', zh: '两次输入的密码不一致' } }]);
   }
@@ -161,6 +162,16 @@ async function askPassword(user: string): Promise<string> {
       remedy: { en: 'Use a longer password, such as four random words.', zh: '请使用更长的密码，例如四个随机单词。' },
     },
   ]);
+}
+
+async function readPipedPassword(): Promise<string> {
+  try {
+    // PowerShell may add a byte-order mark to text that already has one.
+    return decodePassword(await buffer(process.stdin)).replace(/^\uFEFF/, '');
+  } catch (error) {
+    if (!(error instanceof NotTextError)) throw error;
+    throw error.inFile({ en: 'The password on standard input', zh: '标准输入中的密码' });
+  }
 }
 
 /** Asks without echo. Ctrl+C and Ctrl+D give an empty answer. */

@@ -22,7 +22,7 @@ clusters:
   expect(await warningsOf(dir.path, text)).toEqual([
     `nats.nkeyFile: ${dir.file('away.nk')} cannot be read from this host (ENOENT)`,
     // A warning about a default that several clusters use appears only once.
-    `one: tls.caFile: ${dir.file('no.pem')}: it contains nothing in PEM format`,
+    expect.stringContaining(`one: tls.caFile: ${dir.file('no.pem')}: it contains nothing in PEM format. Specify`),
     `one: auth.passwordFile: ${dir.file('away')} cannot be read from this host (ENOENT)`,
     `two: auth.passwordFile: ${dir.file('empty')} is empty`,
     'three: the endpoint 10.0.0.1:2379 already belongs to the cluster one',
@@ -49,7 +49,7 @@ clusters: [{ name: one, endpoints: [a:1], store: { provider: Local, bucket: b },
     expect.stringMatching(/^one: tls\.certFile: .* contains a certificate that expired on /),
   ]);
   expect(await warningsOf(dir.path, tls({ certFile: good.certFile, keyFile: good.certFile }))).toEqual([
-    `one: tls.keyFile: ${good.certFile}: it contains a certificate, but no private key`,
+    `one: tls.keyFile: ${good.certFile}: it contains a certificate, but no private key. The paths of the certificate and the private key are swapped: exchange the two paths.`,
   ]);
   expect(await warningsOf(dir.path, tls({ certFile: good.certFile }))).toEqual([
     expect.stringMatching(/certFile and keyFile must be given together/),

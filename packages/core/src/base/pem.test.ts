@@ -23,11 +23,10 @@ test.each([
   ['with the line ends of Windows', CERTIFICATE.replaceAll('\n', '\r\n')],
   ['on one line', CERTIFICATE.replaceAll('\n', ' ')],
   ['with escaped line ends', CERTIFICATE.replaceAll('\n', '\\n')],
-  ['in base64 once more', Buffer.from(CERTIFICATE).toString('base64')],
+  ['below a comment in a code page', Buffer.from(`# Z\xFCrich\n${CERTIFICATE}`, 'latin1')],
   ['behind the text of `openssl x509 -text`', `Certificate:\n    Data:\n${CERTIFICATE}`],
   ['beside its key', `${KEY}${CERTIFICATE}`],
   ['in UTF-16', Buffer.from(`\uFEFF${CERTIFICATE}`, 'utf16le')],
-  ['in DER', new X509Certificate(CERTIFICATE).raw],
 ])('reads a certificate %s', (_, written) => {
   const pem = readPem(Buffer.from(written as string), 'certificates');
   expect(pem).toBe(CERTIFICATE);
@@ -55,10 +54,20 @@ test.each<[string, string | Buffer, PemUse, RegExp]>([
   ['half a file', CERTIFICATE.slice(0, 200), 'certificates', /truncated/],
   ['an empty file', '\n', 'key', /empty/],
   ['another file', 'root:x:0:0\n', 'certificates', /nothing in PEM format/],
-  ['a key in DER', privateKey.export({ type: 'pkcs8', format: 'der' }), 'key', /binary/],
+  ['a damaged byte', Buffer.from(CERTIFICATE.replace('MIIB', 'MI\xE9B'), 'latin1'), 'certificates', /not valid text/],
   ['a key of SSH', '-----BEGIN OPENSSH PRIVATE KEY-----\nAA\n-----END OPENSSH PRIVATE KEY-----', 'key', /OpenSSH/],
 ])('%s is refused with a specific reason', (_, written, use, reason) => {
   const read = (): string => readPem(Buffer.from(written as string), use);
   expect(read).toThrow(UnusablePemError);
   expect(read).toThrow(reason);
+});
+
+test.each<[string, Buffer, PemUse]>([
+  ['openssl x509 -inform DER', new X509Certificate(CERTIFICATE).raw, 'certificates'],
+  ['openssl pkey -inform DER', privateKey.export({ type: 'pkcs8', format: 'der' }), 'key'],
+  ['base64 -d', Buffer.from(btoa(CERTIFICATE)), 'certificates'],
+  ['iconv -f UTF-16LE', Buffer.from(KEY, 'utf16le'), 'key'],
+])('a file that needs `%s` is refused with that command', (command, bytes, use) => {
+  const remedy = { en: expect.stringContaining(command), zh: expect.stringContaining(command) };
+  expect(() => readPem(bytes, use)).toThrow(expect.objectContaining({ remedy }));
 });

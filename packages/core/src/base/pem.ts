@@ -1,6 +1,5 @@
-import { X509Certificate } from 'node:crypto';
 import type { LocalizedText } from './localized-text.ts';
-import { decodeText } from './text-file.ts';
+import { decodeText, isUndecodable } from './text-file.ts';
 
 export type PemUse = 'certificates' | 'key';
 
@@ -21,18 +20,14 @@ export class UnusablePemError extends Error {
 const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs;
 /** RFC 7468 wraps lines at 64 characters, and OpenSSL rejects longer lines in some cases. */
 const LINE_LENGTH = 64;
-const DER_SEQUENCE = 0x30;
-/** The values with which the length field begins in a DER structure of more than 127 bytes. Certificates and keys exceed 127 bytes. */
-const DER_LENGTHS = [0x81, 0x82, 0x83];
 
 /**
  * Reads certificates or a private key, and returns them in a form that OpenSSL accepts. It handles the forms in which users save them:
- * indented as in a YAML file, with other line endings, on one line, in UTF-16, encoded again in base64, or (for a certificate) in DER.
- * @throws UnusablePemError, NotTextError.
+ * indented as in a YAML file, with other line endings, on one line, or with `\n` for line breaks as in JSON.
+ * @throws UnusablePemError.
  */
 export function readPem(bytes: Uint8Array, use: PemUse): string {
-  if (bytes[0] === DER_SEQUENCE && DER_LENGTHS.includes(bytes[1] ?? 0)) return fromDer(bytes, use);
-  const text = undoOuterEncoding(decodeText(bytes));
+  const text = decodeText(bytes).replaceAll(/(?:\\r)?\\n/g, '\n');
   const blocks = [...text.matchAll(PEM_BLOCK)].map(([, label = '', body = '']) => ({ label, body }));
   if (blocks.length === 0) throw noBlocksError(text, use);
   requireWantedBlock(
@@ -53,6 +48,12 @@ export function readPem(bytes: Uint8Array, use: PemUse): string {
         en: 'Decrypt it into a file that only this user may read: `openssl pkey -in <file> -out <new file>`.',
         zh: '请把它解密到只有当前用户可读的文件：`openssl pkey -in <文件> -out <新文件>`。',
       },
+    );
+  }
+  if (wanted.some(({ body }) => isUndecodable(body))) {
+    throw new UnusablePemError(
+      { en: 'a byte between its BEGIN and END lines is not valid text', zh: 'BEGIN 与 END 行之间有不是有效文本的字节' },
+      { en: 'Copy the file again from its source.', zh: '请从来源处重新复制该文件。' },
     );
   }
   return wanted.map(renderBlock).join('');
@@ -125,50 +126,18 @@ function noBlocksError(text: string, use: PemUse): UnusablePemError {
       },
     );
   }
+  const [command, part] = use === 'key' ? ['pkey', '-nodes'] : ['x509', '-nokeys'];
+  const der = `openssl ${command} -inform DER`;
   return new UnusablePemError(
     { en: 'it contains nothing in PEM format', zh: '其中没有 PEM 格式的内容' },
     {
-      en: `Specify the file that contains the ${what.en}, which begins with -----BEGIN.`,
-      zh: `请指定${what.zh}文件；它以 -----BEGIN 开头。`,
+      en: `Specify the file that contains the ${what.en}, which begins with -----BEGIN. Convert DER with \`${der} -in <file>\`, .pfx and .p12 with \`openssl pkcs12 ${part} -in <file>\`, base64 with \`base64 -d <file>\`, and UTF-16 without a byte-order mark with \`iconv -f UTF-16LE -t UTF-8 <file>\`. Save the output in a new file.`,
+      zh: `请指定${what.zh}文件；它以 -----BEGIN 开头。DER 用 \`${der} -in <文件>\` 转换，.pfx 与 .p12 用 \`openssl pkcs12 ${part} -in <文件>\`，base64 用 \`base64 -d <文件>\`，没有字节序标记（BOM）的 UTF-16 用 \`iconv -f UTF-16LE -t UTF-8 <文件>\`。请把输出保存为新文件。`,
     },
   );
-}
-
-/** Decodes PEM text that was encoded again: in base64 as in Kubernetes Secrets, or with `\n` as in JSON and environment variables. */
-function undoOuterEncoding(text: string): string {
-  const isBase64 = !text.includes('-----') && /^[A-Za-z0-9+/=\s]+$/.test(text);
-  const inner = isBase64 ? Buffer.from(text, 'base64').toString('latin1') : text;
-  // If decoding did not produce PEM, the text only looked like base64.
-  return (inner.includes('-----BEGIN ') ? inner : text).replaceAll(/(?:\\r)?\\n/g, '\n');
 }
 
 function renderBlock({ label, body }: { label: string; body: string }): string {
   const lines = body.replaceAll(/\s+/g, '').match(new RegExp(`.{1,${LINE_LENGTH}}`, 'g')) ?? [];
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
-}
-
-/** Converts a single DER certificate to PEM. Any other binary data is rejected with advice on how to convert it. */
-function fromDer(bytes: Uint8Array, use: PemUse): string {
-  if (use === 'certificates') {
-    try {
-      return new X509Certificate(bytes).toString();
-    } catch {
-      // The data is not a single certificate, but a bundle or a key. The code below reports that.
-    }
-  }
-  throw new UnusablePemError(
-    {
-      en: 'it is binary (DER or PKCS #12), and PEM is needed',
-      zh: '它是二进制格式（DER 或 PKCS #12），而这里需要 PEM',
-    },
-    use === 'key'
-      ? {
-          en: 'Convert it: `openssl pkey -inform DER -in <file> -out <new file>`, or `openssl pkcs12 -in <file> -nodes -out <new file>` for .pfx and .p12.',
-          zh: '请转换：`openssl pkey -inform DER -in <文件> -out <新文件>`；.pfx 与 .p12 用 `openssl pkcs12 -in <文件> -nodes -out <新文件>`。',
-        }
-      : {
-          en: 'Convert it: `openssl pkcs7 -inform DER -print_certs -in <file> -out <new file>`, or `openssl pkcs12 -in <file> -nokeys -out <new file>` for .pfx and .p12.',
-          zh: '请转换：`openssl pkcs7 -inform DER -print_certs -in <文件> -out <新文件>`；.pfx 与 .p12 用 `openssl pkcs12 -in <文件> -nokeys -out <新文件>`。',
-        },
-  );
 }

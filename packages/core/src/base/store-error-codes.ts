@@ -50,7 +50,8 @@ export const STORE_ERROR_CODES = {
   STORE_CREDENTIALS: {
     exit: 9,
     cause: 'The credentials for the store are missing, wrong, revoked or expired.',
-    remedy: 'Check the credentials directory, file or profile; changed files are picked up without a restart.',
+    remedy:
+      'Check the credentials directory, file or profile; changed files are picked up without a restart. Values copied from a Kubernetes Secret must be decoded with `base64 -d`.',
     retriable: false,
   },
   STORE_TLS: {

@@ -104,8 +104,11 @@ async function readPemOrWarn(
   try {
     return readPem(bytes, use);
   } catch (error) {
-    if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
-    warnings.push({ en: `${where}: ${path}: ${error.message}`, zh: `${where}：无法使用 ${path}：${error.reason.zh}` });
+    if (!(error instanceof UnusablePemError)) throw error;
+    warnings.push({
+      en: `${where}: ${path}: ${error.message}. ${error.remedy.en}`,
+      zh: `${where}：无法使用 ${path}：${error.reason.zh}。${error.remedy.zh}`,
+    });
     return undefined;
   }
 }
@@ -148,10 +151,8 @@ async function secretWarnings(where: string, path: string | undefined): Promise<
     }
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
-    warnings.push({
-      en: `${where}: ${path}, line ${error.line}: ${error.message}`,
-      zh: `${where}：无法使用 ${path} 第 ${error.line} 行：${error.reason.zh}`,
-    });
+    const { en, zh } = error.describe({ en: `${where}: ${path}`, zh: `${where}：无法使用 ${path}` });
+    warnings.push({ en: `${en}. ${error.remedy.en}`, zh: `${zh}。${error.remedy.zh}` });
   }
   return warnings;
 }

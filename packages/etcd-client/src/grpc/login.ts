@@ -1,4 +1,4 @@
-import { decodePassword, EtcdOpsError, isEtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } from '@etcd-ops/core';
+import { decodePassword, EtcdOpsError, isEtcdOpsError, NotTextError, readBounded } from '@etcd-ops/core';
 import { adviseReadable } from '@etcd-ops/texts';
 import type { EtcdAuth } from '../access.ts';
 
@@ -76,13 +76,11 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
     return decodePassword(await readBounded(auth.passwordFile, PASSWORD_BYTES_MAX));
   } catch (error) {
     if (error instanceof NotTextError) {
-      throw new EtcdOpsError('ETCD_AUTH', {
-        message: {
-          en: `The password file ${auth.passwordFile} of the etcd user ${auth.username}, line ${error.line}: ${error.message}`,
-          zh: `etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile} 第 ${error.line} 行：${error.reason.zh}`,
-        },
-        remedy: TEXT_REMEDY,
-      });
+      const file = {
+        en: `The password file ${auth.passwordFile} of the etcd user ${auth.username}`,
+        zh: `etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile}`,
+      };
+      throw error.inFile(file, 'ETCD_AUTH');
     }
     throw new EtcdOpsError('ETCD_AUTH', {
       message: {

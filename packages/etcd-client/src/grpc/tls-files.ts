@@ -4,7 +4,6 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import {
   EtcdOpsError,
   isEtcdOpsError,
-  NotTextError,
   readPem,
   UnusablePemError,
   type LocalizedText,
@@ -162,7 +161,7 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
   try {
     return readPem(bytes, use);
   } catch (error) {
-    if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
+    if (!(error instanceof UnusablePemError)) throw error;
     throw new EtcdOpsError('ETCD_TLS', {
       message: {
         en: `The TLS file ${path} cannot be used: ${error.message}`,

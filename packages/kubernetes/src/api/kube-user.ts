@@ -1,6 +1,6 @@
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
-import { decodeLines, EtcdOpsError, readBounded } from '@etcd-ops/core';
+import { decodeToken, EtcdOpsError, NotTextError, readBounded } from '@etcd-ops/core';
 import { ExecPlugin, type PluginOptions } from './exec-plugin.ts';
 import { KUBECONFIG_REMEDY, type KubeContext } from './kubeconfig.ts';
 
@@ -39,8 +39,14 @@ export class KubeUser {
     const { token, tokenFile } = this.#user;
     if (tokenFile === undefined) return token;
     try {
-      return decodeLines(await readBounded(tokenFile, TOKEN_BYTES_MAX)).trim();
+      return decodeToken(await readBounded(tokenFile, TOKEN_BYTES_MAX));
     } catch (cause) {
+      if (cause instanceof NotTextError) {
+        throw cause.inFile({
+          en: `The tokenFile ${tokenFile} of the kubeconfig`,
+          zh: `kubeconfig 的 tokenFile ${tokenFile}`,
+        });
+      }
       if (token !== undefined) return token;
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {

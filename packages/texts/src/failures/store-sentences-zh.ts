@@ -62,7 +62,8 @@ export const STORE_ZH = {
     what: ({ credentialsFrom }) =>
       `存储凭证不可用${credentialsFrom === undefined ? '' : `（来自 ${credentialsFrom}）`}`,
     why: '没有凭证，或凭证错误、已吊销、已过期。',
-    remedy: '请检查凭证目录、文件或 profile；文件更新后无需重启。',
+    remedy:
+      '请检查凭证目录、文件或 profile；文件更新后无需重启。从 Kubernetes Secret 复制的值需要用 `base64 -d` 解码。',
   },
   STORE_TLS: {
     what: '与存储的 TLS 握手失败',

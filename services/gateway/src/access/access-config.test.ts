@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { readAccessConfig } from './access-config.ts';
+import { readAccessConfig, readClientSecret, readSessionKey } from './access-config.ts';
 
 test('absent settings have defaults, and paths are relative to it', async () => {
   await using scratch = tempDir();
@@ -43,4 +43,14 @@ test('an empty file is refused, and odd blanks are read as in other settings fil
   }
   await writeFile(path, 'listen:\u00A0127.0.0.1:25620\nidle：2h\n');
   expect(await readAccessConfig(path)).toMatchObject({ listen: '127.0.0.1:25620', idle: 7_200_000 });
+});
+
+test('the client secret must be text, whereas the session key may be any bytes', async () => {
+  await using scratch = tempDir();
+  const path = scratch.file('secret');
+  await writeFile(path, '\uFEFFgeheim\r\n', 'utf16le');
+  expect(await readClientSecret(path)).toBe('geheim');
+  await writeFile(path, 'geh\xE9im\0', 'latin1');
+  await expect(readClientSecret(path)).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+  expect(await readSessionKey(path, 4)).toBe('geh\uFFFDim\0');
 });

@@ -2,7 +2,16 @@ import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { dirname, resolve } from 'node:path';
 import { SESSION_AGE_MS_MAX } from '@etcd-ops/bus';
-import { durationMs, EtcdOpsError, issueText, joinTexts, type LocalizedText, rule } from '@etcd-ops/core';
+import {
+  decodeToken,
+  durationMs,
+  EtcdOpsError,
+  issueText,
+  joinTexts,
+  type LocalizedText,
+  NotTextError,
+  rule,
+} from '@etcd-ops/core';
 import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/service-kit/settings-files';
 import { z } from 'zod';
 import { grantSchema } from './grants.ts';
@@ -150,9 +159,26 @@ function invalidSettingsError(path: string, reason: LocalizedText): EtcdOpsError
   });
 }
 
-/** Reads a secret of one line. @throws EtcdOpsError CONFIG_INVALID if it is missing or shorter than `lengthMin`. */
-export async function readSecretFile(path: string, lengthMin = 1): Promise<string> {
-  const secret = await readFile(path, 'utf8').catch((cause: unknown) => {
+/** Reads the client secret for the identity provider. @throws EtcdOpsError CONFIG_INVALID if it is missing, empty or not text. */
+export async function readClientSecret(path: string): Promise<string> {
+  try {
+    return requireLength(path, decodeToken(await readSecretFile(path)), 1);
+  } catch (error) {
+    if (!(error instanceof NotTextError)) throw error;
+    throw error.inFile({ en: `The clientSecretFile ${path}`, zh: `clientSecretFile ${path}` });
+  }
+}
+
+/**
+ * Reads the key that signs sessions. Only the consoles use it, so it need not be text, and may come straight from /dev/urandom.
+ * @throws EtcdOpsError CONFIG_INVALID if it is missing or shorter than `lengthMin`.
+ */
+export async function readSessionKey(path: string, lengthMin: number): Promise<string> {
+  return requireLength(path, (await readSecretFile(path)).toString().trim(), lengthMin);
+}
+
+async function readSecretFile(path: string): Promise<Buffer> {
+  return await readFile(path).catch((cause: unknown) => {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
       remedy: {
@@ -162,7 +188,10 @@ export async function readSecretFile(path: string, lengthMin = 1): Promise<strin
       cause,
     });
   });
-  if (secret.trim().length >= lengthMin) return secret.trim();
+}
+
+function requireLength(path: string, secret: string, lengthMin: number): string {
+  if (secret.length >= lengthMin) return secret;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `The secret in ${path} is shorter than ${lengthMin} characters`,

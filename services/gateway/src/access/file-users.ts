@@ -1,5 +1,5 @@
 import { constants, readFile, stat } from 'node:fs/promises';
-import { EtcdOpsError, writeFileAtomic } from '@etcd-ops/core';
+import { decodeText, EtcdOpsError, NotTextError, requireDecoded, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { userSchema, type User, type Users } from './users.ts';
 
@@ -50,11 +50,12 @@ export class FileUsers implements Users {
       const { ino, size, mtimeMs } = await stat(this.#path);
       const stamp = `${ino} ${size} ${mtimeMs}`;
       if (this.#cache?.stamp !== stamp) {
-        const { users } = fileSchema.parse(JSON.parse(await readFile(this.#path, 'utf8')));
+        const { users } = fileSchema.parse(JSON.parse(requireDecoded(decodeText(await readFile(this.#path)))));
         this.#cache = { stamp, users: new Map(Object.entries(users)) };
       }
       return this.#cache.users;
     } catch (cause) {
+      if (cause instanceof NotTextError) throw cause.inFile(this.#path);
       const { code } = cause as NodeJS.ErrnoException;
       if (code === 'ENOENT') return new Map();
       throw new EtcdOpsError('CONFIG_INVALID', {

@@ -1,7 +1,7 @@
 import { proxiedFetch, stretched } from '@etcd-ops/core';
 import type { Configuration, ClientAuth, CustomFetch } from 'openid-client';
 import { z } from 'zod';
-import { readSecretFile, type OidcConfig } from './access-config.ts';
+import { readClientSecret, type OidcConfig } from './access-config.ts';
 import type { Grant } from './grants.ts';
 import type { Identity } from './signed-sessions.ts';
 
@@ -155,7 +155,7 @@ export class OidcProvider {
     const { discovery, None, ClientSecretBasic, ClientSecretPost, allowInsecureRequests, customFetch } =
       await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;
-    const secret = clientSecretFile === undefined ? undefined : await readSecretFile(clientSecretFile);
+    const secret = clientSecretFile === undefined ? undefined : await readClientSecret(clientSecretFile);
     // Basic authentication percent-encodes `-`, `_` and `.` in the client credentials (RFC 6749, section 2.3.1), and Google does not decode
     // them.
     const authenticate: ClientAuth = (server, ...request) => {

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:https';
-import { EtcdOpsError, readPem } from '@etcd-ops/core';
+import { EtcdOpsError, readPem, UnusablePemError } from '@etcd-ops/core';
 import type { FastifyInstance } from 'fastify';
 import type { AccessConfig } from '../access/access-config.ts';
 
@@ -45,15 +45,13 @@ export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsP
     try {
       return readPem(bytes, use);
     } catch (cause) {
+      if (!(cause instanceof UnusablePemError)) throw cause;
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
           en: `The file ${path} has no usable ${use === 'key' ? 'private key' : 'certificate'}`,
           zh: `文件 ${path} 中没有可用的${use === 'key' ? '私钥' : '证书'}`,
         },
-        remedy: {
-          en: 'In the access file, set `tls` to the PEM files of a certificate and its private key.',
-          zh: '请在 `tls` 中指定证书及其私钥的 PEM 文件。',
-        },
+        remedy: cause.remedy,
         cause,
       });
     }

@@ -3,7 +3,7 @@ import { sessionSchema, signInSchema, signOutQuerySchema, type SessionFacts, typ
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
-import { readSecretFile, type AccessConfig } from '../access/access-config.ts';
+import { readSessionKey, type AccessConfig } from '../access/access-config.ts';
 import { EndedInMemory, type EndedSessions } from '../access/ended-sessions.ts';
 import type { Grant, Labels } from '../access/grants.ts';
 import { OidcProvider, signInSecretsSchema, type SignInSecrets, providerErrorOf } from '../access/oidc-provider.ts';
@@ -83,7 +83,7 @@ export class SignInAccess implements Access {
       // revocations, so keeping the key would make revoked sessions valid again.
       sessionKeyFile === undefined || ended === undefined
         ? randomBytes(KEY_LENGTH_MIN).toString('base64')
-        : await readSecretFile(sessionKeyFile, KEY_LENGTH_MIN);
+        : await readSessionKey(sessionKeyFile, KEY_LENGTH_MIN);
     return new SignInAccess(options, secret);
   }
 

@@ -16,7 +16,9 @@ test('the files of a cluster are read as people save them', async () => {
     auth: { username: 'writer', passwordFile: dir.file('prod', 'password') },
   });
   writeFileSync(dir.file('prod', 'endpoints'), Buffer.from('# caf\xE9\nhttps://a:2379\n', 'latin1'));
-  await expect(writerAccess('prod', dir.path)).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+  expect(await writerAccess('prod', dir.path)).toMatchObject({ endpoints: ['https://a:2379'] });
+  writeFileSync(dir.file('prod', 'username'), Buffer.from('#caf\xE9\n', 'latin1'));
+  await expect(writerAccess('prod', dir.path)).rejects.toThrow('username, line 1: it is neither valid');
   await expect(writerAccess('test', dir.path)).rejects.toMatchObject({ code: 'ETCD_AUTH' });
 });
 

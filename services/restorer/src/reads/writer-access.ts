@@ -1,6 +1,15 @@
 import { dirname, join } from 'node:path';
 import { clusterKey, type ClusterSpec } from '@etcd-ops/bus';
-import { decodeLines, EtcdOpsError, isEtcdOpsError, isMissing, readBounded, readValue } from '@etcd-ops/core';
+import {
+  decodeLines,
+  EtcdOpsError,
+  isEtcdOpsError,
+  isMissing,
+  NotTextError,
+  readBounded,
+  readValue,
+  requireDecoded,
+} from '@etcd-ops/core';
 import type { EtcdAccess, EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { backupOfCluster, secretPath, writerSecretOf, type ServiceContext } from '@etcd-ops/service-kit';
 import { adviseReadable } from '@etcd-ops/texts';
@@ -49,18 +58,17 @@ export async function resolveWriterAccess(
 async function readAccess(folder: string, cluster: string): Promise<EtcdAccess> {
   const existingPath = (name: string): string | undefined =>
     isMissing(join(folder, name)) ? undefined : join(folder, name);
-  const readOrEmpty = async (name: string): Promise<string> => {
+  const readOrEmpty = async (name: string, withoutComments = (text: string) => text): Promise<string> => {
     const path = existingPath(name);
     if (path === undefined) return '';
     try {
-      return decodeLines(await readBounded(path, FILE_BYTES_MAX));
+      return requireDecoded(withoutComments(decodeLines(await readBounded(path, FILE_BYTES_MAX))));
     } catch (cause) {
-      throw unreadableCredentials(path, cause);
+      throw cause instanceof NotTextError ? cause.inFile(path) : unreadableCredentials(path, cause);
     }
   };
   // The file may have `#` comments. `readValue` cleans up a value that was typed or pasted.
-  const endpoints = (await readOrEmpty('endpoints'))
-    .replaceAll(/#.*/g, '')
+  const endpoints = (await readOrEmpty('endpoints', (text) => text.replaceAll(/#.*/g, '')))
     .split(/[\s,;]+/)
     .map((endpoint) => readValue(endpoint, 'ascii'))
     .filter((endpoint) => endpoint !== '');

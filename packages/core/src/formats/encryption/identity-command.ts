@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { spawnChild } from '../../base/hang-up.ts';
 import { ResponseTimer, stretched } from '../../base/response-timer.ts';
-import { decodeLines, NotTextError } from '../../base/text-file.ts';
+import { decodeCommentedLines, NotTextError } from '../../base/text-file.ts';
 import { commandWords } from './command-words.ts';
 import { invalidKeys } from './key-file.ts';
 
@@ -68,15 +68,15 @@ async function fetchKeys(command: string, timeoutMs: number | undefined): Promis
       zh: `--identity-command 的输出${output.length === 0 ? '是空的' : '中没有 age 密钥'}`,
     },
     {
-      en: 'The program must print AGE-SECRET-KEY-1... as plain text, in Base64, or as a value in JSON.',
-      zh: '它必须输出 AGE-SECRET-KEY-1...：原样、Base64 编码，或作为 JSON 中的值。',
+      en: 'The program must print AGE-SECRET-KEY-1... as UTF-8 text, in Base64, or as a value in JSON.',
+      zh: '它必须输出 AGE-SECRET-KEY-1...：UTF-8 文本、Base64 编码，或作为 JSON 中的值。',
     },
   );
 }
 
 function decodeOrEmpty(bytes: Uint8Array): string {
   try {
-    return decodeLines(bytes);
+    return decodeCommentedLines(bytes);
   } catch (error) {
     if (error instanceof NotTextError) return '';
     throw error;

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
-import { decodeLines, NotTextError, readBounded, TEXT_REMEDY } from '../../base/text-file.ts';
+import { decodeCommentedLines, NotTextError, readBounded } from '../../base/text-file.ts';
 
 const FILE_BYTES_MAX = 256 * 1024;
 /** Caches what was read from standard input or a `<(...)` pipe, which can be read only once. A command may need its key several times. */
@@ -13,16 +13,10 @@ const PIPED = new Map<string, ReturnType<typeof readBounded>>();
  */
 export async function readKeyFile(path: string, what: LocalizedText): Promise<string> {
   try {
-    return decodeLines(await readFileOrPipe(path));
+    return decodeCommentedLines(await readFileOrPipe(path));
   } catch (cause) {
     if (cause instanceof NotTextError) {
-      throw invalidKeys(
-        {
-          en: `The ${what.en} ${path}, line ${cause.line}: ${cause.message}`,
-          zh: `${what.zh} ${path} 第 ${cause.line} 行：${cause.reason.zh}`,
-        },
-        TEXT_REMEDY,
-      );
+      throw invalidKeys(cause.describe({ en: `The ${what.en} ${path}`, zh: `${what.zh} ${path}` }), cause.remedy);
     }
     throw invalidKeys(
       { en: `The ${what.en} ${path} cannot be read`, zh: `无法读取${what.zh} ${path}` },

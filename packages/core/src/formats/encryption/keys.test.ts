@@ -77,6 +77,15 @@ test('key files may be in UTF-16, as PowerShell writes them', async () => {
   expect((await Identities.fromFiles([path])).fingerprints).toEqual([recipient.slice(0, 20)]);
 });
 
+test('a code page is accepted in the comments of a key file, and a damaged key is never skipped', async () => {
+  const [a, b] = SAMPLE_KEYS;
+  const path = fileOf('latin1', '');
+  writeFileSync(path, `# Z\xFCrich\n${a.identity} # \xB1\xB8\n`, 'latin1');
+  expect((await Identities.fromFiles([path])).recipients).toEqual([a.recipient]);
+  writeFileSync(path, `${a.identity}\n${b.identity.replace('SECRET', 'S\xC9CRET')}\n`, 'latin1');
+  await expect(Identities.fromFiles([path])).rejects.toThrow('line 2: it is neither valid UTF-8 nor UTF-16');
+});
+
 describe('identities', () => {
   test('are read from one or several key files of age-keygen', async () => {
     const [a, b] = SAMPLE_KEYS;

@@ -42,13 +42,18 @@ test.for<Record<string, string | Buffer>>([
   { storageAccount: '\uFEFFacme\r\n', storageKey: `"${KEY}" \r\n` },
   { 'storageAccount.txt': 'acme', 'storageKey.txt': Buffer.from(`\uFEFF${KEY}\r\n`, 'utf16le') },
   { storageAccount: 'acme', storageKey: `export AZURE_STORAGE_KEY=${KEY}` },
-  { storageAccount: btoa('acme'), storageKey: btoa(KEY) },
   { 'secret.json': JSON.stringify({ storageAccount: 'acme', storageKey: KEY, bucketName: 'backups' }) },
   {
     connectionString: `DefaultEndpointsProtocol=https;AccountName=acme;AccountKey=${KEY};EndpointSuffix=core.windows.net\n`,
   },
 ])('a folder with %o gives the key, also in a pod with another identity', async (files) => {
   expect(await ofFolder(files, POD)).toEqual(WITH_KEY);
+});
+
+test('values that are still in base64 are refused with the command that decodes them', async () => {
+  await expect(ofFolder({ storageAccount: btoa('acme'), storageKey: btoa(KEY) }, POD)).rejects.toMatchObject({
+    remedy: expect.stringContaining('`base64 -d`'),
+  });
 });
 
 test("Gardener's variables and those of Azure's command line give the key", async () => {

@@ -3,7 +3,12 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { plainValue } from '../../base/plain-value.ts';
-import { CredentialFiles, type CredentialLocation, type CredentialValues } from '../common/credential-files.ts';
+import {
+  BASE64_REMEDY,
+  CredentialFiles,
+  type CredentialLocation,
+  type CredentialValues,
+} from '../common/credential-files.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import type { SpecOf } from '../common/store-spec.ts';
 
@@ -194,9 +199,10 @@ function findEndpoint(
 ): { endpoint: string; account: string | undefined } {
   const namedAccount = spec.account ?? values['storageAccount'];
   if (namedAccount !== undefined && !/^[a-z0-9]{3,24}$/.test(namedAccount)) {
-    throw credentialsError(
-      `The storage account in ${sourceName} must be a name of 3 to 24 lower-case letters and digits`,
-    );
+    throw new EtcdOpsError('STORE_CREDENTIALS', {
+      message: `The storage account in ${sourceName} must be a name of 3 to 24 lower-case letters and digits`,
+      remedy: { en: `Correct the name. ${BASE64_REMEDY.en}`, zh: `请更正该名称。${BASE64_REMEDY.zh}` },
+    });
   }
   // An endpoint that came with the credentials applies only to the account of those credentials.
   const isOtherAccount = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;

@@ -21,7 +21,7 @@ test.each([
   ['with a line end', each((value) => `${value}\r\n`)],
   ['in quotes', each((value) => `"${value}"\n`)],
   ['as PowerShell writes them', each((value) => Buffer.from(`\uFEFF${value}\r\n`, 'utf16le'))],
-  ['in base64', each((value) => `${Buffer.from(`${value}\n`).toString('base64')}\n`)],
+  ['below a comment in a code page', each((value) => Buffer.from(`# \xB1\xB8\xB7\xDD\n${value}\n`, 'latin1'))],
   ['behind export', each((value, name) => `export ${name.toUpperCase()}='${value}'`)],
   [
     'out of a file of settings',
@@ -49,11 +49,18 @@ test('reads an endpoint with comments, and certificates', async () => {
   });
 });
 
-test('a code page is refused without quoting the secret', async () => {
-  const files = { accessKeyID: ID, accessKeySecret: Buffer.from('geh\xe9im', 'latin1') };
-  await expect(read(files)).rejects.toMatchObject({
+test.each(['geh\xE9im', '#geh\xE9im'])('the secret %j in a code page is refused without being quoted', async (text) => {
+  await expect(read({ accessKeyID: ID, accessKeySecret: Buffer.from(text, 'latin1') })).rejects.toMatchObject({
     code: 'STORE_CREDENTIALS',
-    message: expect.stringMatching(/accessKeySecret, line 1: it is neither valid UTF-8 nor UTF-16$/),
+    message: expect.stringMatching(/accessKeySecret, the value of accessKeySecret is neither valid UTF-8 nor UTF-16$/),
+  });
+});
+
+test('an encryption key in UTF-16 without a byte-order mark is refused, and is not read as another key', async () => {
+  await expect(read({ ...KEYS, sseCustomerKey: Buffer.from('0123456789abcdef', 'utf16le') })).rejects.toMatchObject({
+    code: 'STORE_CREDENTIALS',
+    message: expect.stringContaining('sseCustomerKey, line 1: it contains a zero byte'),
+    remedy: expect.stringContaining('iconv -f UTF-16LE -t UTF-8'),
   });
 });
 

@@ -3,8 +3,15 @@ import { basename, join } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
-import { decodeLines, NotTextError, readBounded, TEXT_REMEDY } from '../../base/text-file.ts';
-import { credentialValue, withoutBase64 } from './credential-value.ts';
+import {
+  decodeLines,
+  isUndecodable,
+  NotTextError,
+  readBounded,
+  TEXT_REMEDY,
+  undecodableReason,
+} from '../../base/text-file.ts';
+import { credentialValue } from './credential-value.ts';
 import { systemErrorCode } from './local-errors.ts';
 
 /** The maximum size of a credential file. It has to allow for certificate bundles, which are the largest such files. */
@@ -13,6 +20,10 @@ const FILES_MAX = 100;
 const ACCESS_KEY_REMEDY: LocalizedText = {
   en: 'The file must contain one JSON object, such as {"accessKeyID": "...", ...}. To use an SDK configuration file, specify --store-profile instead.',
   zh: '文件内容应为一个 JSON 对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
+};
+export const BASE64_REMEDY: LocalizedText = {
+  en: 'Decode every value that was copied from a Kubernetes Secret with `base64 -d`.',
+  zh: '从 Kubernetes Secret 复制的每个值都需要用 `base64 -d` 解码。',
 };
 
 /** Credential values by name, such as `accessKeyID` or `region`. The names are those that the Go etcd-ops and Gardener's tools use. */
@@ -51,17 +62,21 @@ export class CredentialFiles {
         'directory' in this.#location ? await listCredentialFiles(this.#location.directory) : [this.#location.file];
       const version = await fingerprintOf(paths);
       if (this.#cached?.version !== version) {
-        const values =
-          'directory' in this.#location
-            ? await readFolder(paths)
-            : await this.#parse(this.path, await readText(paths[0]!));
-        // Values that were copied from a Kubernetes Secret may still be in base64.
-        this.#cached = { version, values: withoutBase64(values) };
+        const values = 'directory' in this.#location ? await readFolder(paths) : await this.#readFile();
+        this.#cached = { version, values };
       }
       return this.#cached.values;
     } catch (error) {
       throw unreadableCredentials(error, this.path);
     }
+  }
+
+  async #readFile(): Promise<CredentialValues> {
+    const text = await readCredentialFile(this.path);
+    const values = await this.#parse(this.path, text);
+    // The text is checked first, so that a key which really contains U+FFFD can be written with an escape in JSON.
+    if (isUndecodable(text)) requireDecodedValues(this.path, values);
+    return values;
   }
 
   /** @throws EtcdOpsError STORE_CREDENTIALS naming the values that are missing. */
@@ -91,18 +106,39 @@ export class CredentialFiles {
   }
 }
 
-/** @throws EtcdOpsError STORE_CREDENTIALS when the file cannot be read. The message never contains its contents. */
+/**
+ * Returns the text of a file, whose values the caller checks with `requireDecodedValues`.
+ * @throws EtcdOpsError STORE_CREDENTIALS when the file cannot be read. The message never contains its contents.
+ */
 export async function readCredentialFile(path: string): Promise<string> {
   try {
-    return await readText(path);
+    if ((await stat(path)).size > FILE_BYTES_MAX) {
+      throw new EtcdOpsError('STORE_CREDENTIALS', { message: `${path} is too large for a credentials file` });
+    }
+    return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (error) {
     throw unreadableCredentials(error, path);
+  }
+}
+
+/** @throws EtcdOpsError STORE_CREDENTIALS naming the first field that is undecodable. */
+export function requireDecodedValues(path: string, values: object): void {
+  for (const [name, value] of Object.entries(values)) {
+    const text = typeof value === 'object' ? JSON.stringify(value) : String(value);
+    // A bundle of certificates has comments, whereas a secret may begin with `#`.
+    if (!isUndecodable(name + (name === 'trustedCaCert' ? text.replaceAll(/^#[^\n]*/gm, '') : text))) continue;
+    const { en, zh } = undecodableReason(name);
+    throw new EtcdOpsError('STORE_CREDENTIALS', {
+      message: { en: `In ${path}, ${en}`, zh: `${path} 中 ${zh}` },
+      remedy: TEXT_REMEDY,
+    });
   }
 }
 
 /** Converts a file error to STORE_CREDENTIALS. */
 export function unreadableCredentials(error: unknown, path: string): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
+  if (error instanceof NotTextError) return error.inFile(path, 'STORE_CREDENTIALS');
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeSuffix(error)}`,
     remedy: {
@@ -138,24 +174,10 @@ async function readFolder(paths: readonly string[]): Promise<CredentialValues> {
     const found = await stat(path);
     if (!found.isFile() || found.size > FILE_BYTES_MAX) continue;
     const name = VALUE_NAME.exec(basename(path))![1]!;
-    values[name] = credentialValue(name, await readText(path));
+    values[name] = credentialValue(name, await readCredentialFile(path));
+    requireDecodedValues(path, { [name]: values[name] });
   }
   return values;
-}
-
-async function readText(path: string): Promise<string> {
-  if ((await stat(path)).size > FILE_BYTES_MAX) {
-    throw new EtcdOpsError('STORE_CREDENTIALS', { message: `${path} is too large for a credentials file` });
-  }
-  try {
-    return decodeLines(await readBounded(path, FILE_BYTES_MAX));
-  } catch (error) {
-    if (!(error instanceof NotTextError)) throw error;
-    throw new EtcdOpsError('STORE_CREDENTIALS', {
-      message: `The credential ${path}, line ${error.line}: ${error.message}`,
-      remedy: TEXT_REMEDY,
-    });
-  }
 }
 
 /**

@@ -4,10 +4,6 @@ import { plainValue } from '../../base/plain-value.ts';
 const SHELL_LINE = /^(?:export\s+|declare\s+-x\s+|setx?\s+|\$env:)[A-Za-z_]\w*\s*[=\s]\s*(.*)$/i;
 /** Matches a value that is preceded by its name, such as `accessKeyID: ...` or `AWS_ACCESS_KEY_ID=...`. */
 const NAMED_LINE = /^["']?([A-Za-z_]\w*)["']?\s*[:=]\s*(.+)$/;
-/** Prefixes of permanent and temporary access keys of Alibaba Cloud and Amazon. */
-const KNOWN_ID = /^(?:LTAI|STS\.|AKIA|ASIA)[A-Za-z0-9.]+$/;
-const AZURE_KEY = /^[A-Za-z0-9+/]{40,}==$/;
-const PRINTABLE = /^[\x21-\x7e]+$/;
 
 /**
  * Extracts one credential from a file. The text may have been pasted from a shell or from YAML, so comments, quotes and a leading variable
@@ -32,27 +28,4 @@ function withoutName(name: string, line: string): string {
   const isName = label.replaceAll('_', '').toLowerCase().endsWith(name.toLowerCase());
   // A secret may itself contain an equals sign. So the text before the sign is removed only if it is this credential's name.
   return isName && value !== undefined ? value : line;
-}
-
-/**
- * Decodes values that were copied from a Kubernetes Secret and are still in base64. A secret key may look like base64 by chance, so the
- * values are decoded only in one of two cases:
- * - The access key id ends in `=`, which no provider allows, or decodes to an id with a known prefix.
- * - The Azure storage key, which is base64 itself, still looks like a storage key after decoding.
- */
-export function withoutBase64(values: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  const id = values['accessKeyID'] ?? '';
-  const decodedId = fromBase64(id);
-  const isIdEncoded = decodedId !== undefined && (id.endsWith('=') || KNOWN_ID.test(decodedId));
-  if (!isIdEncoded && !AZURE_KEY.test(fromBase64(values['storageKey'] ?? '') ?? '')) return values;
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, fromBase64(value) ?? value]));
-}
-
-/** Decodes base64 text. Returns undefined unless the result is printable text without spaces. */
-function fromBase64(value: string): string | undefined {
-  const bytes = Buffer.from(value, 'base64');
-  // Node decodes invalid base64 leniently, so check that encoding the result gives the same text.
-  if (value === '' || bytes.toString('base64') !== value) return undefined;
-  const text = bytes.toString('latin1').trim();
-  return PRINTABLE.test(text) ? text : undefined;
 }

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { readPem, UnusablePemError } from '../../base/pem.ts';
-import { NotTextError, readBounded } from '../../base/text-file.ts';
+import { readBounded } from '../../base/text-file.ts';
 
 /** Maximum file size. The CA bundle of a whole system has some 250 kB. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
@@ -22,7 +22,7 @@ export async function readStoreCertificates(path: string): Promise<string> {
     parsed.set(path, { bytes, pem });
     return pem;
   } catch (cause) {
-    if (cause instanceof UnusablePemError || cause instanceof NotTextError) {
+    if (cause instanceof UnusablePemError) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
           en: `The CA certificates of the store, ${path}, cannot be used: ${cause.message}`,

@@ -36,10 +36,14 @@ test.for<Record<string, string | Buffer>>([
   { 'serviceaccount.json': KEY_TEXT, 'other.json': '{}' },
   { 'project-1234.json': `\uFEFF${KEY_TEXT.replaceAll('\n', '\r\n')}` },
   { 'key.json': Buffer.from(`\uFEFF${KEY_TEXT}`, 'utf16le') },
-  { 'key.json': btoa(KEY_TEXT) },
 ])('folder %# gives the key', async (files) => {
   const settings = await sourceOf({ credentials: { directory: folder(files) } }).read();
   expect(settings).toEqual({ endpoint: 'https://storage.googleapis.com', identity: KEY });
+});
+
+test('a key that is still in base64 is refused with the command that decodes it', async () => {
+  const source = sourceOf({ credentials: { directory: folder({ 'key.json': btoa(KEY_TEXT) }) } });
+  await expect(source.read()).rejects.toMatchObject({ remedy: expect.stringContaining('`base64 -d`') });
 });
 
 test("in Gardener's folder a workload identity comes before a key, and the endpoint lies beside them", async () => {

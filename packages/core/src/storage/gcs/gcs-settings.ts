@@ -3,7 +3,12 @@ import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
-import { readCredentialFile, unreadableCredentials } from '../common/credential-files.ts';
+import {
+  BASE64_REMEDY,
+  readCredentialFile,
+  requireDecodedValues,
+  unreadableCredentials,
+} from '../common/credential-files.ts';
 import { credentialValue } from '../common/credential-value.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import type { SpecOf } from '../common/store-spec.ts';
@@ -36,6 +41,10 @@ export interface GcsSettings {
 /** The file names in a Gardener secret (gcs_snapstore.go of etcd-backup-restore): workload identity first, then a service account key. */
 const GARDENER_FILES = ['credentialsConfig', 'serviceaccount.json'];
 const ENDPOINT_FILE = 'storageAPIEndpoint';
+const REMEDY = {
+  en: 'Provide a workload identity configuration or a service account key, as created by gcloud. See docs/operations/gcs.md.',
+  zh: '请提供由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/zh/operations/gcs.md。',
+};
 
 /** Reads the settings at each call, so that credentials can be rotated. The identity stays the same object until its file changes. */
 export class GcsSettingsSource {
@@ -105,7 +114,9 @@ async function readEndpointFile(credentialFile: string | undefined): Promise<str
   if (credentialFile === undefined) return undefined;
   const path = join(dirname(credentialFile), ENDPOINT_FILE);
   if ((await stat(path).catch(() => undefined)) === undefined) return undefined;
-  return credentialValue(ENDPOINT_FILE, await readCredentialFile(path)) || undefined;
+  const endpoint = credentialValue(ENDPOINT_FILE, await readCredentialFile(path));
+  requireDecodedValues(path, { [ENDPOINT_FILE]: endpoint });
+  return endpoint || undefined;
 }
 
 /** Reads STORAGE_EMULATOR_HOST. As in Google's libraries, a value without a scheme means plain HTTP. */
@@ -132,9 +143,14 @@ function originOf(text: string): string {
 
 /** Parses a credentials file. The errors of the parsers are dropped, because they would quote secrets from the file. */
 function parseCredential(path: string, text: string): GoogleCredential {
-  // The file may still be in base64, as in a Kubernetes Secret.
-  const credential = parseObject(text) ?? parseObject(Buffer.from(text, 'base64').toString());
-  if (credential === undefined) throw credentialsError(`The credentials file ${path} is not a JSON object`);
+  const credential = parseObject(text);
+  if (credential === undefined) {
+    throw new EtcdOpsError('STORE_CREDENTIALS', {
+      message: `The credentials file ${path} is not a JSON object`,
+      remedy: { en: `${REMEDY.en} ${BASE64_REMEDY.en}`, zh: REMEDY.zh + BASE64_REMEDY.zh },
+    });
+  }
+  requireDecodedValues(path, credential);
   const type = Object.keys(FIELDS_OF_TYPE).find((known) => known === credential['type']) as
     | GoogleCredential['type']
     | undefined;
@@ -159,11 +175,5 @@ function parseObject(text: string): Record<string, unknown> | undefined {
 }
 
 function credentialsError(message: string): EtcdOpsError {
-  return new EtcdOpsError('STORE_CREDENTIALS', {
-    message,
-    remedy: {
-      en: 'Provide a workload identity configuration or a service account key, as created by gcloud. See docs/operations/gcs.md.',
-      zh: '请提供由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/zh/operations/gcs.md。',
-    },
-  });
+  return new EtcdOpsError('STORE_CREDENTIALS', { message, remedy: REMEDY });
 }

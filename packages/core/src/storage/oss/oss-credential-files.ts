@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
 import { decodeLines, NotTextError, readBounded } from '../../base/text-file.ts';
-import { CredentialFiles, type CredentialLocation } from '../common/credential-files.ts';
+import { CredentialFiles, requireDecodedValues, type CredentialLocation } from '../common/credential-files.ts';
 import { systemErrorCode } from '../common/local-errors.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 
@@ -63,6 +63,7 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
         if (wanted === undefined) return undefined;
         throw credentialsError(name, 'there is no such profile with the mode AK or StsToken');
       }
+      requireDecodedValues(path, profile);
       const {
         access_key_id: accessKeyId = '',
         access_key_secret: accessKeySecret = '',
@@ -101,7 +102,7 @@ async function readText(path: string, name: string): Promise<string | undefined>
   try {
     return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (error) {
-    if (error instanceof NotTextError) throw credentialsError(name, `line ${error.line}: ${error.message}`);
+    if (error instanceof NotTextError) throw error.inFile(path, 'STORE_CREDENTIALS');
     const code = systemErrorCode(error);
     if (code === 'ENOENT') return undefined;
     if (code === '') throw error;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
 import { responseTimeout } from '../../base/response-timer.ts';
-import { decodeLines, readBounded } from '../../base/text-file.ts';
+import { decodeToken, NotTextError, readBounded } from '../../base/text-file.ts';
 import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 
@@ -144,8 +144,9 @@ export function oidcRoleSource({
 
 async function readToken(tokenFile: string, name: string): Promise<string> {
   try {
-    return decodeLines(await readBounded(tokenFile, TOKEN_BYTES_MAX)).trim();
+    return decodeToken(await readBounded(tokenFile, TOKEN_BYTES_MAX));
   } catch (error) {
+    if (error instanceof NotTextError) throw error.inFile(tokenFile, 'STORE_CREDENTIALS');
     throw credentialsError(name, `the token file ${tokenFile} cannot be read`, error);
   }
 }

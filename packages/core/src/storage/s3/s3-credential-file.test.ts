@@ -40,6 +40,19 @@ test.each([
   expect(await read(Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le'))).toEqual(KEYS);
 });
 
+test.each([
+  ['comments', `# \xB1\xB8\xB7\xDD\nAWS_ACCESS_KEY_ID=${ID} # Z\xFCrich\nAWS_SECRET_ACCESS_KEY=${SECRET}\n`],
+  ['comments in a profile', `; Z\xFCrich\n${profile('default')}`],
+  ['a title and other columns', `\xB1\xB8\n\xD3\xC3,Access key ID,Secret access key\nJos\xE9,${ID},${SECRET}\n`],
+])('%s may be in a code page', async (_, text) => {
+  expect(await read(Buffer.from(text, 'latin1'))).toEqual(KEYS);
+});
+
+test('a key that really contains U+FFFD can be written in JSON', async () => {
+  const text = JSON.stringify({ ...KEYS, sseCustomerKey: 'a?' }).replace('?', '\\ufffd');
+  expect(await read(text)).toMatchObject({ sseCustomerKey: 'a\uFFFD' });
+});
+
 test('the token, the region and the endpoint come with the keys, except under foreign names in our own form', async () => {
   const more = 'aws_session_token = t\nregion = r\nendpoint_url = http://s3.invalid\n';
   expect(await read(profile('default') + more)).toEqual({
@@ -64,10 +77,13 @@ test.each([
   ['several access keys: #2, #3', `Access key ID,Secret access key,Note\n${ID},${SECRET},"old\nx,y,new`],
   ['two values for secretAccessKey', `AWS_SECRET_ACCESS_KEY=${SECRET}\nAWS_SECRET_ACCESS_KEY=x`],
   ['a role to assume', `${profile('source')}[default]\nrole_arn = arn\nsource_profile = source`],
+  ['the value of secretAccessKey is neither', `Access key ID,Secret access key\n${ID},${SECRET}\xE9\n`],
+  ['the value of sseCustomerKey is neither', JSON.stringify({ ...KEYS, sseCustomerKey: `${SECRET}\xE9` })],
+  ['line 4: it is neither', `${profile('default')}\xA0endpoint_url = http://s3.invalid\n`],
   ['not JSON', `{"secretKey": "${SECRET}`],
   ['no access key', SECRET],
 ])('a refusal says "%s", and quotes no secret', async (cause, text) => {
-  const failure = await read(text).catch((error: unknown) => error);
+  const failure = await read(Buffer.from(text, 'latin1')).catch((error: unknown) => error);
   expect(failure).toMatchObject({ code: 'STORE_CREDENTIALS', message: expect.stringContaining(cause) });
   expect(inspect(failure)).not.toContain(SECRET);
 });

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { externalDataInterceptor, loadSharedConfigFiles } from '@smithy/core/config';
 import { plainValue } from '../../base/plain-value.ts';
+import { requireDecoded } from '../../base/text-file.ts';
 
 /** One candidate for an access key in a credentials file: an INI profile, a CSV row or a JSON object. */
 export interface KeyRecord {
@@ -27,10 +28,12 @@ export async function parseKeyRecords(text: string, isKnownName: (name: string) 
       return [];
     }
   }
-  if (SECTION.test(text)) {
-    return await profileRecords(text);
-  }
-  return (await tableRecords(text, isKnownName)) ?? [{ label: '', fields: text.split('\n').flatMap(assignmentIn) }];
+  const hasSections = SECTION.test(text);
+  const table = hasSections ? undefined : await tableRecords(text, isKnownName);
+  if (table !== undefined) return table;
+  // A line with an undecodable name would be skipped, and its setting lost. The caller checks the values.
+  requireDecoded(text.replaceAll(/[=:#;][^\n]*/g, ''));
+  return hasSections ? await profileRecords(text) : [{ label: '', fields: text.split('\n').flatMap(assignmentIn) }];
 }
 
 function jsonRecords(node: unknown, label: string, depth: number): KeyRecord[] {
