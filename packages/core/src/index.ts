@@ -307,7 +307,7 @@ export {
   type Gap,
   type RestorableRange,
 } from './repository/planning/coverage.ts';
-export { comparePositions, type HistoryPosition } from './repository/history-position.ts';
+export { comparePositions, type HistoryPosition } from './repository/history-position/history-position.ts';
 export { gaps } from './repository/planning/promised.ts';
 export { capturedLater, describeLater } from './repository/planning/captured-later.ts';
 export { findFullBeyond, type FullBeyond } from './repository/full-beyond.ts';

@@ -9,7 +9,7 @@ import { clockOf } from './kept-chains.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { wantedFulls } from './wanted-fulls.ts';
 import { windowNeeds } from './window.ts';
-import { comparePositions } from '../../repository/history-position.ts';
+import { comparePositions } from '../../repository/history-position/history-position.ts';
 
 /**
  * Returns the restorable range to record after garbage collection (`PromiseRecord`). A revision in this range that cannot be restored is a

@@ -9,7 +9,7 @@ import type { ObjectStore, StoreVersions } from '../../storage/common/object-sto
 import { currentVersion, versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 import type { ForeignChanges } from './find-foreign-changes.ts';
 import { readVersionsView } from './read-versions-view.ts';
-import { comparePositions, type HistoryPosition } from '../../repository/history-position.ts';
+import { comparePositions, type HistoryPosition } from '../../repository/history-position/history-position.ts';
 
 /**
  * The maximum number of pages of object versions to list. Three ranges of keys are searched: deltas, full snapshots, and newer timelines.

@@ -1,7 +1,7 @@
 import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { manifestKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
-import { comparePositions } from '../../repository/history-position.ts';
+import { comparePositions } from '../../repository/history-position/history-position.ts';
 
 /** A past state of a versioned bucket, with the newest revision that was restorable then according to the object names. */
 export interface PastState {

@@ -3,7 +3,7 @@ import { fetchAll } from '../../base/prefetch.ts';
 import { isUnavailable } from '../../base/unavailable-object.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
-import { comparePositions } from '../history-position.ts';
+import { comparePositions } from '../history-position/history-position.ts';
 import { inPresentFolder } from '../renamed-folder.ts';
 import {
   proofKey,
