@@ -16,7 +16,7 @@ resources:
 images:
   - name: registry.example.com/etcd-ops
     newName: registry.example.com/etcd-ops
-    newTag: 0.11.0
+    newTag: 0.12.0
 
 # 4. Set the URL of your NATS. It must be version 2.10 or newer, with the accounts that `etcd-ops nats-config --dir nats` generates
 # (deploy/nats/README.md). Set NATS_REPLICAS to 3 if NATS has three nodes.

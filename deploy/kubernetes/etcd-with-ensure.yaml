@@ -36,7 +36,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       initContainers:
         - name: ensure
-          image: registry.example.com/etcd-ops:0.11.0
+          image: registry.example.com/etcd-ops:0.12.0
           # If backup files are missing and you accept an older state, add --allow-older for one start (docs/operations/restore.md).
           args:
             - ensure

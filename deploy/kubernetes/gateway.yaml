@@ -87,7 +87,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: gateway
-          image: registry.example.com/etcd-ops:0.11.0
+          image: registry.example.com/etcd-ops:0.12.0
           args: [service, gateway]
           envFrom:
             - configMapRef: { name: settings }

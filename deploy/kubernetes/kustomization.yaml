@@ -22,4 +22,4 @@ configMapGenerator:
 images:
   - name: etcd-ops
     newName: registry.example.com/etcd-ops
-    newTag: 0.11.0
+    newTag: 0.12.0

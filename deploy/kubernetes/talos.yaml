@@ -50,7 +50,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: etcd-ops
-          image: registry.example.com/etcd-ops:0.11.0
+          image: registry.example.com/etcd-ops:0.12.0
           args:
             - snapshot
             - --standby
