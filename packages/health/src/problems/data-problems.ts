@@ -11,6 +11,7 @@ import {
   shellLine,
   type LocalizedText,
 } from '@etcd-ops/texts';
+import { withDetailsOf } from '@etcd-ops/texts/failures';
 import type { AlarmPin } from '../backups/alarm-pins.ts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
@@ -113,7 +114,7 @@ export const DATA_PROBLEMS = {
     describe: ({ reason }) => ({
       message: {
         en: `Recent changes are backed up, but the deletion alarm could not check them: ${reason}.`,
-        zh: `最近的变更已备份，但删除告警未能检查这些变更：${reason}。`,
+        zh: `${withDetailsOf(reason, '最近的变更已备份，但删除告警未能检查这些变更')}。`,
       },
       advice: { en: 'Look for accidental deletions yourself:', zh: '请自行查看是否有误删除：' },
       command: ['deleted'],
