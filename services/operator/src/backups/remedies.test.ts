@@ -48,6 +48,7 @@ const FACTS = {
 /** Other problems have a fact of the same name, with another type. */
 const OWN_FACTS: Record<string, object> = {
   damaged: { key: 'prod/full.db', reason: 'its checksum is wrong' },
+  'deletions-unchecked': { reason: 'NATS did not respond' },
   'state-not-moved': { reason: TEXT },
   'lease-refused': { reason: { code: 'STORE_DENIED', message: 'AccessDenied' } },
 };
