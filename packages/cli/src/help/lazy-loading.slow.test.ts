@@ -8,7 +8,7 @@ const HOOK = `import { registerHooks } from 'node:module';
 const loaded = new Set();
 registerHooks({
   resolve(specifier, context, next) {
-    if (/^@etcd-ops\\/(?!texts(?:\\/parse)?$|core\\/(?:addresses|providers|remedy|retention-policy)$)|^zod$|^yaml$/.test(specifier)) loaded.add(specifier);
+    if (/^@etcd-ops\\/(?!texts(?:\\/parse)?$|core\\/(?:addresses|history-position|providers|remedy|retention-policy)$)|^zod$|^yaml$/.test(specifier)) loaded.add(specifier);
     return next(specifier, context);
   },
 });
