@@ -14,7 +14,8 @@ catalog:
   '@aws-sdk/credential-provider-web-identity': 3.973.8
   '@azure/core-rest-pipeline': 1.26.0
   '@azure/identity': 4.14.1
-  '@azure/storage-blob': 12.35.0
+  # With 12.35.0, a compliance lock is read back as a governance lock in the locks contract.
+  '@azure/storage-blob': 12.34.0
   '@clack/prompts': 1.9.1
   '@exodus/bytes': 1.16.0
   '@fastify/cookie': 11.1.6
