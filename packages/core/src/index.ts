@@ -46,6 +46,7 @@ export {
   requireDecoded,
   TEXT_REMEDY,
   undecodableReason,
+  undecodableValue,
 } from './base/text-file.ts';
 export { BoltFile } from './formats/bolt/bolt-file.ts';
 export { BoltWriter } from './formats/bolt/bolt-writer.ts';

@@ -1,4 +1,4 @@
-import { EtcdOpsError, isUndecodable, parseEnvironmentFile, TEXT_REMEDY, undecodableReason } from '@etcd-ops/core';
+import { isUndecodable, parseEnvironmentFile, undecodableValue } from '@etcd-ops/core';
 import { readLines } from './read-lines.ts';
 
 /**
@@ -9,11 +9,7 @@ export function readVariables(path: string): Record<string, string> {
   const variables = parseEnvironmentFile(readOrEmpty(path));
   const [name] = variables.find(([, value]) => isUndecodable(value)) ?? [];
   if (name === undefined) return Object.fromEntries(variables);
-  const { en, zh } = undecodableReason(name);
-  throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `In ${path}, ${en}`, zh: `${path} 中 ${zh}` },
-    remedy: TEXT_REMEDY,
-  });
+  throw undecodableValue(path, name, 'CONFIG_INVALID');
 }
 
 function readOrEmpty(path: string): string {

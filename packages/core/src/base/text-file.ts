@@ -62,6 +62,16 @@ export function undecodableReason(setting?: string): LocalizedText {
       };
 }
 
+/** Returns the error for a setting in a file whose value is undecodable. */
+export function undecodableValue(
+  path: string,
+  setting: string,
+  code: 'CONFIG_INVALID' | 'STORE_CREDENTIALS',
+): EtcdOpsError {
+  const { en, zh } = undecodableReason(setting);
+  return new EtcdOpsError(code, { message: { en: `In ${path}, ${en}`, zh: `${path} 中 ${zh}` }, remedy: TEXT_REMEDY });
+}
+
 /** Returns the text unless a part of it is undecodable. @throws NotTextError */
 export function requireDecoded(text: string): string {
   const index = refuseZeros(text).indexOf('\uFFFD');

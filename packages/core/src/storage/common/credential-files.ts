@@ -3,14 +3,7 @@ import { basename, join } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
-import {
-  decodeLines,
-  isUndecodable,
-  NotTextError,
-  readBounded,
-  TEXT_REMEDY,
-  undecodableReason,
-} from '../../base/text-file.ts';
+import { decodeLines, isUndecodable, NotTextError, readBounded, undecodableValue } from '../../base/text-file.ts';
 import { credentialValue } from './credential-value.ts';
 import { systemErrorCode } from './local-errors.ts';
 
@@ -127,11 +120,7 @@ export function requireDecodedValues(path: string, values: object): void {
     const text = typeof value === 'object' ? JSON.stringify(value) : String(value);
     // A bundle of certificates has comments, whereas a secret may begin with `#`.
     if (!isUndecodable(name + (name === 'trustedCaCert' ? text.replaceAll(/^#[^\n]*/gm, '') : text))) continue;
-    const { en, zh } = undecodableReason(name);
-    throw new EtcdOpsError('STORE_CREDENTIALS', {
-      message: { en: `In ${path}, ${en}`, zh: `${path} 中 ${zh}` },
-      remedy: TEXT_REMEDY,
-    });
+    throw undecodableValue(path, name, 'STORE_CREDENTIALS');
   }
 }
 
